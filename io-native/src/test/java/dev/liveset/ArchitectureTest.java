@@ -205,6 +205,7 @@ class ArchitectureTest {
                     "io.libvirt",
                     and(
                             LIBVIRT_BASE,
+                            "member",
                             "io.libvirt.binding",
                             "io.libvirt.files",
                             "io.libvirt.home",

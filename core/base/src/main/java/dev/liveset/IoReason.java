@@ -32,7 +32,7 @@ public final class IoReason {
         } else if (trouble instanceof FileAlreadyExistsException) {
             return "something else has that name";
         } else if (trouble instanceof CharacterCodingException) {
-            return "it is no text in UTF-8";
+            return "it is not UTF-8 text";
         }
         String words = trouble instanceof FileSystemException file ? file.getReason() : trouble.getMessage();
         return words == null || words.isBlank() ? "the system gives no reason" : words;

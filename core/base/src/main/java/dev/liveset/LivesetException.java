@@ -44,7 +44,7 @@ public final class LivesetException extends RuntimeException {
          * liveset.
          */
         BOOTJOIN_TIMEOUT(
-                "The other hosts did not appear in time, or still count the previous run of this host; check the network and try again."),
+                "The other hosts did not appear in time, or have not yet removed this host's previous run from the liveset; check the network and try again."),
         /** Other hosts are online, but this host could not join them. Check the network. */
         CANNOT_JOIN_EXISTING_LIVESET(
                 "The host could not join the existing liveset; check that it reaches every online host over the network."),
@@ -62,8 +62,7 @@ public final class LivesetException extends RuntimeException {
          */
         EXCLUDED_SET_WHILE_RUNNING("The host was excluded while it was running, so it leaves the liveset."),
         /** The host is configured with a different {@link PoolConfig.Policy} than the rest of the pool. */
-        POOL_POLICY_MISMATCH(
-                "The host is configured with another pool policy than the pool; give every host the same.");
+        POOL_POLICY_MISMATCH("This host's policy differs from the pool's; give every host the same policy.");
 
         private final String sentence;
 

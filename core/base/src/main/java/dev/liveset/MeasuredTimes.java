@@ -186,8 +186,8 @@ public record MeasuredTimes(Map<Kind, TimeHistogram> histograms) {
             long count = of(kind).count();
             long enough = kind == Kind.WATCHDOG_LATENESS ? 1 : ENOUGH;
             if (count < enough) {
-                missing.add(kind.word() + " was measured " + count + " times, of " + enough
-                        + " that are needed to rely on the longest");
+                missing.add(kind.word() + " was measured " + count + " times, but " + enough
+                        + " are needed to rely on the longest");
             }
         }
         return missing;

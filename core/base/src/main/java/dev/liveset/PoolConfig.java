@@ -120,7 +120,7 @@ public final class PoolConfig {
         }
         if (mode == Mode.INTEROP && policy != Policy.XENSERVER) {
             throw invalid(
-                    "A pool with XenServer's daemon in it lives by XenServer's rules; choose the policy XENSERVER.");
+                    "A pool that includes XenServer's daemon follows XenServer's rules; choose the policy XENSERVER.");
         }
         for (int i = 1; i < hosts.size(); i++) {
             HostId id = hosts.get(i).id();
@@ -363,8 +363,7 @@ public final class PoolConfig {
                 return i;
             }
         }
-        throw invalid(
-                "The host id " + id + " is not one of pool '" + name + "'; check the id or the pool's host list.");
+        throw invalid("The host id " + id + " is not in pool '" + name + "'; check the id or the pool's host list.");
     }
 
     /** Returns the id of the host with the given index, or null if the index is -1 (no host). */

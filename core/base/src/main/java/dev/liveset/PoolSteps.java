@@ -119,17 +119,16 @@ public final class PoolSteps {
      */
     public static @Nullable String refusal(PoolConfig now, PoolConfig next, long out) {
         if (now.mode() != PoolConfig.Mode.STRICT || next.mode() != PoolConfig.Mode.STRICT) {
-            return "A pool with XenServer's daemon in it cannot be changed while it runs.";
+            return "A pool that includes XenServer's daemon cannot be changed while it runs.";
         }
         if (!now.generation().equals(next.generation())) {
-            return "Another generation is another pool; that is changed only while no host of the pool runs.";
+            return "A pool's generation can be changed only while none of its hosts is running.";
         }
         if (!keepsLeases(now, next)) {
-            return "Hosts would count on each other by different rules: another policy, and other timings or hosts for a majority, are"
-                    + " taken on in steps.";
+            return "The hosts would follow different rules for survival. Change the policy in steps, and likewise the timings or hosts of a pool with the majority policy.";
         }
         if (!keepsDisk(now, next)) {
-            return "Hosts would not read what the others write: the statefile moves in steps, and no host is added meanwhile.";
+            return "The hosts would not see each other's writes. Move the statefile in steps, and add no host meanwhile.";
         }
         String hosts = hosts(now, next, out);
         return hosts == null ? timings(now, next) : hosts;
@@ -200,7 +199,7 @@ public final class PoolSteps {
         }
         return keepsNetwork(now, next, out)
                 ? null
-                : "The hosts would lose each other: change the address of a host while it is out of the pool, or give all hosts a"
+                : "The hosts would lose contact: change the address of a host while it is out of the pool, or give all hosts a"
                         + " second network first.";
     }
 
@@ -270,14 +269,14 @@ public final class PoolSteps {
     /** Refuses the step unless the hosts on each configuration wait long enough for the timings of the other one. */
     private static String timings(PoolConfig now, PoolConfig next) {
         if (!waitsFor(now, next.timings()) || !waitsFor(next, now.timings())) {
-            return "Hosts would not wait long enough for each other: other timings are taken on in steps.";
+            return "Hosts would not wait long enough for each other; change the timings in steps.";
         }
         if (next.edition().others() == null) {
             return null;
         }
         return next.timings().drift() == next.edition().others().drift()
                 ? null
-                : "The drift of the clocks is not what a pool decides; keep it as it is.";
+                : "The clock drift of a running pool cannot be changed; keep it as it is.";
     }
 
     private static boolean waitsFor(PoolConfig pool, Timings lived) {
@@ -310,7 +309,7 @@ public final class PoolSteps {
         if (first > 0xFFFF_FFFFL) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "No id comes after that of host " + last
+                    "No id sorts after that of host " + last
                             + "; let the new host take the place of one that has left.");
         }
         return new HostId(

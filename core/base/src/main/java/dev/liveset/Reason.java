@@ -22,5 +22,7 @@ public enum Reason {
     /** Anything else, such as an invalid value, an error of the hypervisor, or the answer of an older master. */
     OTHER,
     /** A client got no answer from any of its hosts. A result of {@code UNKNOWN} may still take effect. */
-    UNREACHABLE
+    UNREACHABLE,
+    /** The VM's data may be outdated, as after a restore from a backup. Repair that, or start the VM anyway. */
+    OUTDATED_DATA
 }

@@ -19,7 +19,8 @@ public record StatefilePlace(String disk, int maxVms) {
 
     public StatefilePlace {
         if (maxVms < 0 || disk.isEmpty() != (maxVms == 0)) {
-            throw new IllegalArgumentException("a disk has a name and room for VMs, not '" + disk + "' and " + maxVms);
+            throw new IllegalArgumentException(
+                    "a disk needs a name and room for VMs, but got '" + disk + "' and " + maxVms);
         }
     }
 }

@@ -84,7 +84,7 @@ public final class TimingPresets {
      */
     public static Timings.Builder xenserverBuilder(int seconds) {
         if (seconds < 10 || seconds > 3_600) {
-            throw invalid("XenServer's timeout is from 10 to 3600 s, but it is " + seconds + " s.");
+            throw invalid("XenServer's timeout must be from 10 to 3600 s, but it is " + seconds + " s.");
         }
         return Timings.builder()
                 .heartbeat(Duration.ofSeconds(Math.min((seconds + 10) / 10, 3)), Duration.ofSeconds(seconds))

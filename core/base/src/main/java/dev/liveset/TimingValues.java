@@ -53,16 +53,16 @@ record TimingValues(
                         Code.INVALID_CONFIG,
                         String.format(
                                 Locale.ROOT,
-                                "Unsafe timings: every time is from 0 to 24 h, but one is %.3f s.",
+                                "Unsafe timings: every time must be from 0 to 24 h, but one is %.3f s.",
                                 nanos / 1e9));
             }
         }
         if (heartbeatTimeout < MILLI || statefileTimeout < MILLI) {
-            throw new LivesetException(Code.INVALID_CONFIG, "Unsafe timings: T1 and T2 are at least 1 ms.");
+            throw new LivesetException(Code.INVALID_CONFIG, "Unsafe timings: T1 and T2 must be at least 1 ms.");
         }
         if (!(drift >= 0 && drift <= 0.1)) {
             throw new LivesetException(
-                    Code.INVALID_CONFIG, "Unsafe timings: the drift is from 0 to 0.1, but it is " + drift + ".");
+                    Code.INVALID_CONFIG, "Unsafe timings: the drift must be from 0 to 0.1, but it is " + drift + ".");
         }
     }
 

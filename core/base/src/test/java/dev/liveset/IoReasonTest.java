@@ -19,7 +19,7 @@ class IoReasonTest {
         assertEquals("there is no such file or directory", reason(directory.resolve("none")));
         assertEquals("Is a directory", reason(directory));
         assertEquals("Not a directory", reason(file.resolve("below")));
-        assertEquals("it is no text in UTF-8", reason(file));
+        assertEquals("it is not UTF-8 text", reason(file));
         IOException exists = assertThrows(IOException.class, () -> Files.createDirectories(file));
         assertEquals("something else has that name", IoReason.of(exists));
         assertEquals("the system gives no reason", IoReason.of(new IOException()));

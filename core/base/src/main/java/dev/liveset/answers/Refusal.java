@@ -128,6 +128,8 @@ public enum Refusal {
             "VM %s was not restarted: the pool is below its failure target, so admission control could "
                     + "refuse to start it again. Lower the target first."),
 
+    OUTDATED_DATA(Reason.OUTDATED_DATA, "%s. Repair that, or start the VM anyway"),
+
     NO_ANSWER(
             Reason.UNREACHABLE,
             "The host does not answer (%s). Check that Liveset runs there, and that this user may use its socket."),

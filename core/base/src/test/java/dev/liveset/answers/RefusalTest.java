@@ -25,9 +25,11 @@ class RefusalTest {
         assertEquals(Reason.OTHER, Refusal.reasonIn("Nothing of the kind."));
     }
 
-    /** Hosts and clients of release 0.4.0 find the reason by these words. */
+    /** Hosts and clients of earlier releases find the reason by these words. */
     @ParameterizedTest
-    @CsvFileSource(resources = "refusals-0.4.0.txt", delimiter = '|')
+    @CsvFileSource(
+            resources = {"refusals-0.4.0.txt", "refusals-0.5.0.txt", "refusals-0.6.0.txt"},
+            delimiter = '|')
     void shouldKeepEachReleasedSentence(Refusal refusal, Reason reason, String sentence) {
         Object[] blanks =
                 Collections.nCopies(sentence.split("%s", -1).length - 1, "%s").toArray();

@@ -66,13 +66,13 @@ public final class PoolKeys {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             for (PosixFilePermission permission : permissions) {
                 if (!permission.name().startsWith("OWNER")) {
-                    throw invalid("The key file " + file + " is open to others; set its mode to 600.");
+                    throw invalid("The key file " + file + " is accessible to other users; set its mode to 600.");
                 }
             }
             return parse(TextFile.read(file).lines(), "The key file " + file);
         } catch (UnsupportedOperationException e) {
             throw invalid(
-                    "The key file " + file + " lies where files have no owner; put it on a file system that has.");
+                    "The key file " + file + " is on a file system without permissions; move it to one that has them.");
         } catch (IOException e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
@@ -96,17 +96,18 @@ public final class PoolKeys {
                     byte[] key = HexFormat.of().parseHex(line.strip());
                     if (key.length < MIN_KEY_BYTES) {
                         throw invalid(source + " holds a key of " + key.length + " bytes in line " + number
-                                + "; use at least " + MIN_KEY_BYTES + " random ones.");
+                                + "; use at least " + MIN_KEY_BYTES + " random bytes.");
                     }
                     keys.add(key);
                 }
             }
         } catch (IllegalArgumentException e) {
             // Omit the exception's message and cause, which could contain the key.
-            throw invalid(source + " holds a line that is not hexadecimal, line " + number + "; write one key a line.");
+            throw invalid(
+                    source + " holds a line that is not hexadecimal, line " + number + "; write one key on each line.");
         }
         if (keys.isEmpty() || keys.size() > 2) {
-            throw invalid(source + " holds " + keys.size() + " keys; write one, or two in a change.");
+            throw invalid(source + " holds " + keys.size() + " keys; write one, or two during a key change.");
         }
         return new PoolKeys(keys);
     }
@@ -149,7 +150,7 @@ public final class PoolKeys {
 
     private static byte[] copy(byte[] key) {
         if (key.length < MIN_KEY_BYTES) {
-            throw invalid("A pool key has " + key.length + " bytes; use at least " + MIN_KEY_BYTES + " random ones.");
+            throw invalid("A pool key has " + key.length + " bytes; use at least " + MIN_KEY_BYTES + " random bytes.");
         }
         return Arrays.copyOf(key, key.length);
     }

@@ -57,8 +57,7 @@ public final class PoolUndo {
         PoolConfig last = found.newest(HostSet.EMPTY);
         long number = last.edition().number();
         if (number == 0) {
-            throw refused(
-                    "The pool has the configuration for which it was formatted; there is no change to take back.");
+            throw refused("The pool has the configuration for which it was formatted; there is no change to undo.");
         }
         PoolConfig before = null;
         long highest = number;
@@ -74,8 +73,7 @@ public final class PoolUndo {
             }
         }
         if (holders == HostSet.EMPTY) {
-            throw refused(
-                    "The last change has already been taken back, or the pool has left this disk; start the hosts.");
+            throw refused("The last change has already been undone, or the pool has left this disk; start the hosts.");
         }
         Edition atRest = new Edition(0, 0, 0, null, false, last.edition().statefile(), null);
         PoolConfig restored = (before == null ? reconstruct(last, given) : before).withEdition(atRest);
@@ -90,7 +88,7 @@ public final class PoolUndo {
                             ? "The disk does not record the configuration before the last change, and the pool file does"
                                     + " not differ from the present one; write the addresses, timings and policy that the"
                                     + " pool is to return to into that file."
-                            : "The last change only moved the statefile. That is not taken back, because the former disk"
+                            : "The last change only moved the statefile. That cannot be undone here, because the former disk"
                                     + " is out of date; start the hosts, and move it back.");
         }
         long reused = last.slotsWithOtherIds(restored) & restored.countedHosts();

@@ -107,7 +107,7 @@ final class RegionDump {
         SlotCodec slot = new SlotCodec(new PoolIds(ids.generation, writer, true), seal);
         return switch (fits(memory) ? slot.sealed(memory, 0) : Seal.Verdict.CORRUPT) {
             case CORRUPT -> "wrong CRC: torn or damaged";
-            case FORGED -> "the HMAC fits no key that was given";
+            case FORGED -> "the HMAC matches none of the given keys";
             case AUTHENTIC ->
                 makesSense && slot.isValid(memory, 0, memory.sizeBytes(), kind, host)
                         ? StatefileDump.Part.VALID

@@ -123,7 +123,7 @@ final class SectionDump {
         return switch (new GlobalSectionCodec(ids, trailer).decode(memory, 0, new GlobalSection())) {
             case VALID ->
                 StatefileDump.Part.VALID + ", " + vouched(0, GlobalSectionLayout.TRAILER, TrailerLayout.GLOBAL_MAGIC);
-            case UNTRUSTED -> "the HMAC fits no key that was given";
+            case UNTRUSTED -> "the HMAC matches none of the given keys";
             default -> "a field is out of range";
         };
     }
@@ -150,7 +150,7 @@ final class SectionDump {
             case VALID ->
                 StatefileDump.Part.VALID + ", " + vouched(at, HostSectionLayout.TRAILER, TrailerLayout.HOST_MAGIC);
             case NEVER_WRITTEN -> StatefileDump.Part.NEVER_WRITTEN;
-            case UNTRUSTED -> "the HMAC fits no key that was given";
+            case UNTRUSTED -> "the HMAC matches none of the given keys";
             default ->
                 memory.getInt(at + HostSectionLayout.HOST_INDEX) == host
                         ? "a field is out of range"
@@ -179,7 +179,7 @@ final class SectionDump {
             case WRONG_VERSION -> "with a trailer of an unknown newer version";
             case WRONG_GENERATION -> "but the trailer is of another generation";
             case CORRUPT -> "but the trailer does not fit it: overwritten by xhad, or torn";
-            case FORGED -> "but the HMAC fits no key that was given";
+            case FORGED -> "but the HMAC matches none of the given keys";
         };
     }
 

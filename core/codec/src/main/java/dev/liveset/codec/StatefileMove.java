@@ -50,7 +50,7 @@ public final class StatefileMove {
                 PoolEditions living = PoolEditions.read(from, pool, keys);
                 if (PoolEditions.read(to, pool, keys).behind(living) == 0) {
                     throw refused(
-                            "The pool lives on that disk already, perhaps by another name; give another disk or file.");
+                            "The pool already uses that disk, perhaps under another name; give another disk or file.");
                 }
             }
             StatefileFormat.format(to, pool, maxVms, keys);
@@ -201,8 +201,9 @@ public final class StatefileMove {
      */
     public static void requireRoom(int present, int wanted) {
         if (wanted < present || wanted > Geometry.MAX_VMS) {
-            throw refused("The pool has room for " + present + " VMs, and a move makes that no less; give " + present
-                    + " to " + Geometry.MAX_VMS + ".");
+            throw refused(
+                    "The pool has room for " + present + " VMs, and a move cannot reduce that; give a number from "
+                            + present + " to " + Geometry.MAX_VMS + ".");
         }
     }
 

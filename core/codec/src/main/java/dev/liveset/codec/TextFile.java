@@ -147,7 +147,7 @@ public record TextFile(String text, Optional<String> caution) {
         long line = text.substring(0, Math.max(0, text.indexOf(REPLACED)) + 1)
                 .lines()
                 .count();
-        return invalid(file + ", line " + line + ": this is no text in UTF-8, UTF-16 or Windows-1252;"
+        return invalid(file + ", line " + line + ": this is not text in UTF-8, UTF-16 or Windows-1252;"
                 + " save the file as UTF-8.");
     }
 
@@ -207,7 +207,7 @@ public record TextFile(String text, Optional<String> caution) {
 
         static LivesetException tooMuch(Path file, long most) {
             return invalid(
-                    file + " has more than " + size(most) + ", which is the most; check that this is the right file.");
+                    file + " has more than " + size(most) + ", which is the limit; check that this is the right file.");
         }
 
         private static String size(long bytes) {

@@ -58,7 +58,7 @@ class PoolKeysTest {
     @Test
     void shouldReadAKeyFileThatOnlyItsOwnerMayExecute() throws IOException {
         assertEquals("PoolKeys[1]", PoolKeys.read(file("rwx------", KEY)).toString());
-        refused(file("rwx-----x", KEY), "open to others");
+        refused(file("rwx-----x", KEY), "accessible to other users");
     }
 
     @Test

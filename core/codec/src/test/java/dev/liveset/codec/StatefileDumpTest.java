@@ -131,7 +131,7 @@ class StatefileDumpTest {
     void shouldShowTheExtensionAreaOfAnotherKeyOrGenerationTooWithTheReason() throws IOException {
         ImageVdi disk = formatted(TestPool.strict(), KEYS);
         PoolKeys others = PoolKeys.of("another 16 bytes".getBytes(StandardCharsets.US_ASCII));
-        String forged = "the HMAC fits no key that was given";
+        String forged = "the HMAC matches none of the given keys";
         assertEquals(forged, part(disk, others, "extension").verdict());
         assertEquals(4, part(disk, others, "extension").fields().get("vms"));
         assertEquals(forged, part(disk, others, "host[ 2].manifest.slot[0]").verdict());
@@ -169,7 +169,7 @@ class StatefileDumpTest {
         ImageVdi disk = formatted(TestPool.strict(), KEYS);
         PoolKeys others = PoolKeys.of("another 16 bytes".getBytes(StandardCharsets.US_ASCII));
         assertEquals(
-                "the HMAC fits no key that was given",
+                "the HMAC matches none of the given keys",
                 part(disk, others, "global").verdict());
         assertEquals("yes", part(disk, others, "global").fields().get("trailer.signed"));
         assertEquals(

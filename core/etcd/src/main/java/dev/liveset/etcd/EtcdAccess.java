@@ -91,12 +91,12 @@ public final class EtcdAccess {
         Matcher parts = ENDPOINT.matcher(endpoint);
         int port = !parts.matches() ? 0 : parts.group(3) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(3));
         if (port < 1 || port > 65_535) {
-            throw invalid("'" + endpoint + "' is no endpoint of etcd; write it as https://10.0.0.1:2379.");
+            throw invalid("'" + endpoint + "' is not an endpoint of etcd; write it as https://10.0.0.1:2379.");
         }
         try {
             return new URL((parts.group(1) == null ? "http" : parts.group(1)) + "://" + parts.group(2) + ":" + port);
         } catch (MalformedURLException e) {
-            throw invalid("'" + endpoint + "' is no endpoint of etcd: " + e.getMessage() + ".");
+            throw invalid("'" + endpoint + "' is not an endpoint of etcd: " + e.getMessage() + ".");
         }
     }
 
@@ -112,7 +112,7 @@ public final class EtcdAccess {
             int equals = word.indexOf('=');
             String name = equals < 0 ? word : word.substring(0, equals);
             if (!OPTIONS.contains(name)) {
-                throw invalid("'" + name + "' is no option for etcd; " + NearestWord.hint(name, OPTIONS) + ".");
+                throw invalid("'" + name + "' is not an option for etcd; " + NearestWord.hint(name, OPTIONS) + ".");
             }
             if (equals < 0 || equals == word.length() - 1 || options.put(name, word.substring(equals + 1)) != null) {
                 throw invalid("The option '" + name + "' for etcd needs one value: " + name + "=VALUE.");
@@ -143,7 +143,7 @@ public final class EtcdAccess {
     private static Duration time(String text) {
         Matcher parts = TIME.matcher(text);
         if (!parts.matches()) {
-            throw invalid("'" + text + "' is no timeout for etcd; write 2s, or 500ms.");
+            throw invalid("'" + text + "' is not a timeout for etcd; write 2s, or 500ms.");
         }
         long number = Long.parseLong(parts.group(1));
         return parts.group(2).equals("s") ? Duration.ofSeconds(number) : Duration.ofMillis(number);
@@ -161,7 +161,7 @@ public final class EtcdAccess {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             if (permissions.stream().anyMatch(permission -> !permission.name().startsWith("OWNER"))) {
-                throw invalid("The password file " + file + " is open to others; set its mode to 600.");
+                throw invalid("The password file " + file + " is accessible to other users; set its mode to 600.");
             }
             String password = TextFile.read(file).text().strip();
             if (password.isEmpty() || password.contains("\n")) {
@@ -169,7 +169,8 @@ public final class EtcdAccess {
             }
             return password;
         } catch (UnsupportedOperationException e) {
-            throw invalid("The password file " + file + " lies where files have no owner; move it.");
+            throw invalid("The password file " + file
+                    + " is on a file system without permissions; move it to one that has them.");
         } catch (IOException e) {
             throw invalid("The password file " + file + " cannot be read: " + IoReason.of(e) + ".");
         }
@@ -182,7 +183,7 @@ public final class EtcdAccess {
     public EtcdAccess withPrefix(String newPrefix) {
         String shorter = newPrefix.replaceFirst("/+$", "");
         if (shorter.isEmpty() || !shorter.matches("[!-~]+")) {
-            throw invalid("'" + newPrefix + "' cannot be the prefix of keys in etcd; write one as /liveset.");
+            throw invalid("'" + newPrefix + "' cannot be the prefix of keys in etcd; use one such as /liveset.");
         }
         return new EtcdAccess(endpoints, shorter, user, password, cacert, cert, key, timeout);
     }
@@ -220,7 +221,7 @@ public final class EtcdAccess {
      */
     public EtcdAccess withTimeout(Duration newTimeout) {
         if (newTimeout.toMillis() < 1 || newTimeout.toMillis() > Integer.MAX_VALUE) {
-            throw invalid("The timeout for etcd is at least 1 ms.");
+            throw invalid("The timeout for etcd must be at least 1 ms.");
         }
         return new EtcdAccess(endpoints, prefix, user, password, cacert, cert, key, newTimeout);
     }

@@ -222,7 +222,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
                 return; // An earlier attempt succeeded, but its response was lost.
             }
         }
-        throw new IOException("etcd does not take the write: earlier ones still come in");
+        throw new IOException("etcd has not accepted the write, because earlier writes are still arriving");
     }
 
     private void grantLease() throws IOException {
@@ -305,8 +305,9 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
         if (writers > (version > 0 ? 1 : 0)) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
-                    "Hosts write to the statefile in etcd now (" + writers + "); stop all hosts of the pool first, and"
-                            + " wait " + LEASE_SECONDS + " s when one was killed.");
+                    "Hosts are writing to the statefile in etcd (" + writers
+                            + "); stop all hosts of the pool first, and" + " wait " + LEASE_SECONDS
+                            + " s if one was killed.");
         }
     }
 

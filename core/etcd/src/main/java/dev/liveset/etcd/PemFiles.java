@@ -121,7 +121,7 @@ final class PemFiles {
                 // Try the next algorithm.
             }
         }
-        throw EtcdAccess.invalid("The private key " + file + " is of no kind that Java knows; use RSA or EC.");
+        throw EtcdAccess.invalid("The private key " + file + " has a type that Java does not support; use RSA or EC.");
     }
 
     /** Wraps a key as in RFC 5208: a version, the algorithm, and the key itself. */

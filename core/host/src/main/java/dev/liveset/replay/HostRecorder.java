@@ -182,8 +182,7 @@ public final class HostRecorder implements AutoCloseable {
             return true;
         } catch (IOException e) {
             if (!hasFailed) {
-                trouble.accept(
-                        "What this host takes in cannot be recorded in its state directory: " + IoReason.of(e) + ".");
+                trouble.accept("This host's inputs cannot be recorded in its state directory: " + IoReason.of(e) + ".");
             }
             hasFailed = true;
             files.closeFile();

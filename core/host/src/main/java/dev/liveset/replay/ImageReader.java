@@ -70,7 +70,7 @@ final class ImageReader {
             case AGAIN -> {
                 Object before = seen.get(in.getInt());
                 if (before == NOT_YET) {
-                    throw new IllegalStateException("a record has itself in it");
+                    throw new IllegalStateException("a record contains itself");
                 }
                 return before;
             }

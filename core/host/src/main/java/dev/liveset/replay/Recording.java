@@ -110,7 +110,7 @@ public final class Recording {
         }
         ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
         if (file.remaining() < RecordingFiles.HEAD_BYTES || file.getLong() != RecordingFiles.MAGIC) {
-            throw invalid(path + " is no recording; a host keeps them in its state directory, as recording-*.lvr.");
+            throw invalid(path + " is not a recording; a host keeps them in its state directory, as recording-*.lvr.");
         }
         int version = file.getInt();
         file.getInt();

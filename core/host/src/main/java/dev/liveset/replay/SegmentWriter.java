@@ -112,7 +112,7 @@ final class SegmentWriter {
 
     private void giveUp(Throwable e) {
         isOff = true;
-        trouble.accept("What this host takes in is not recorded any more, by a programmer error: " + e);
+        trouble.accept("This host has stopped recording its inputs, because of an internal error: " + e);
     }
 
     /** Hands over the segment if it is full or old enough, and continues with the other one. */

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 /** Executes the effects of each step in order, on the agent's thread. It never blocks. */
 final class EffectRunner implements Effect.Taker {
     private static final String SUSPENDED =
-            "it stood still past its watchdog's deadline while it was about to start a VM, which may run elsewhere by now";
+            "it was paused past its watchdog's deadline while it was about to start a VM, which may run elsewhere by now";
 
     /** Shorter pauses say nothing about the machine, so they produce no flight recorder event. */
     private static final long PAUSE_NANOS = 1_000_000;
@@ -201,7 +201,7 @@ final class EffectRunner implements Effect.Taker {
     private void fenceAfter(Throwable trouble) {
         if (!ended) {
             hasThrown = true;
-            log.error("The agent failed by a programmer error; this host fences itself.", trouble);
+            log.error("The agent has hit an internal error; this host fences itself.", trouble);
             fence(null, "the agent failed: " + trouble);
         }
     }
@@ -310,7 +310,7 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.RestartManagement restart) {
-        log.warn("The management agent of this host is not well; it is restarted.");
+        log.warn("The management agent of this host is unhealthy, and is being restarted.");
         health.restart(restart.callId());
     }
 
@@ -393,7 +393,7 @@ final class EffectRunner implements Effect.Taker {
         }
         if (ended || status == null || !status.online() || !status.statefileAccess()) {
             return CommandResult.refused(
-                    "This host is armed only while it is online and has the statefile; try again.");
+                    "This host can be armed only while it is online and has the statefile; try again.");
         }
         try {
             ownEvents.add(guard.armFromShadow(port));

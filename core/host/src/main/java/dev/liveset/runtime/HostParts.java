@@ -72,7 +72,7 @@ final class HostParts {
 
     synchronized CompletableFuture<StartResult> start(boolean ownThread) {
         if (started) {
-            throw new IllegalStateException("a host is started once; build another one");
+            throw new IllegalStateException("a host can be started only once; build another one");
         }
         started = true;
         try {
@@ -98,8 +98,7 @@ final class HostParts {
             spec.onAgentThread().run();
         } catch (RuntimeException | Error e) {
             assembly.log.error(
-                    "What the embedder wanted to do first on the agent's thread failed; the host starts without it.",
-                    e);
+                    "The application's setup task for the agent's thread has failed; the host starts without it.", e);
         }
     }
 

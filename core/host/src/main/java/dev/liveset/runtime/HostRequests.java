@@ -98,7 +98,8 @@ final class HostRequests {
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);
         if (id >= 0 && changes == null) {
             futures.answer(
-                    id, CommandResult.refused("A pool with XenServer's daemon in it cannot be changed while it runs."));
+                    id,
+                    CommandResult.refused("A pool that includes XenServer's daemon cannot be changed while it runs."));
         } else if (id >= 0) {
             request.accept(changes, id);
             abandonIfOver();
@@ -152,7 +153,7 @@ final class HostRequests {
     CommandResult checkForNextProcess() {
         return unless(
                 changes == null
-                        ? "In a pool with XenServer's daemon in it, no process can take over from another."
+                        ? "In a pool that includes XenServer's daemon, no process can take over from another."
                         : changes.checkForNextProcess());
     }
 

@@ -716,7 +716,8 @@ public final class LivesetHost implements AutoCloseable {
         public Builder powerFencer(PowerFencer port, Duration deadline) {
             powerFencer = Objects.requireNonNull(port, "port");
             if (deadline.isNegative() || deadline.isZero()) {
-                throw new IllegalArgumentException("the deadline of a power fencer is above 0, but it is " + deadline);
+                throw new IllegalArgumentException(
+                        "the deadline of a power fencer must be positive, but it is " + deadline);
             }
             powerDeadline = deadline;
             return this;
@@ -742,8 +743,7 @@ public final class LivesetHost implements AutoCloseable {
         public Builder witness(InetSocketAddress address) {
             if (address.isUnresolved()) {
                 throw new LivesetException(
-                        Code.INVALID_CONFIG,
-                        "The witness " + address + " is no address; give one that needs no name service.");
+                        Code.INVALID_CONFIG, "The witness " + address + " is unresolved; give an IP address.");
             }
             witness = address;
             return this;
@@ -955,7 +955,8 @@ public final class LivesetHost implements AutoCloseable {
         public Builder readiness(ReadinessCheck check, Duration limit) {
             readiness = Objects.requireNonNull(check, "check");
             if (limit.toMillis() < 1 || limit.compareTo(Duration.ofMinutes(1)) > 0) {
-                throw new IllegalArgumentException("VMs get up to a minute to be ready, but the limit is " + limit);
+                throw new IllegalArgumentException(
+                        "the wait for a VM to be ready must be a minute at most, but it is " + limit);
             }
             readyLimit = limit;
             return this;
@@ -1026,7 +1027,7 @@ public final class LivesetHost implements AutoCloseable {
 
         private static long atLeast(long least, long value, String what) {
             if (value < least) {
-                throw new IllegalArgumentException(what + " is at least " + least + ", but it is " + value);
+                throw new IllegalArgumentException(what + " must be at least " + least + ", but it is " + value);
             }
             return value;
         }
@@ -1045,12 +1046,12 @@ public final class LivesetHost implements AutoCloseable {
             Objects.requireNonNull(disks == null ? statefile : disks, "statefile");
             Objects.requireNonNull(heartbeat, "heartbeat");
             if ((watchdog == null) != shadow) {
-                throw new IllegalStateException("a host has a watchdog, or is in shadow mode and has none");
+                throw new IllegalStateException("give the host either a watchdog or shadow mode, but not both");
             }
             if (powerFencer != null && pool.mode() == PoolConfig.Mode.INTEROP) {
                 throw new LivesetException(
                         Code.INVALID_CONFIG,
-                        "A pool with XenServer's daemon in it waits as long as that does; leave the power fencer out.");
+                        "A pool that includes XenServer's daemon cannot shorten its wait for a dead host; remove the power fencer.");
             }
             Objects.requireNonNull(hypervisor, "hypervisor");
             if (assumesNothing && ChildVms.needsStatement(watchdog, hypervisor)) {
@@ -1058,7 +1059,8 @@ public final class LivesetHost implements AutoCloseable {
             }
             Objects.requireNonNull(stateDirectory, "stateDirectory");
             if (nextPool != null && resumeDirectory == null) {
-                throw new IllegalStateException("a host that takes part in changes of its pool must be able to go on");
+                throw new IllegalStateException(
+                        "a host that takes part in changes of its pool must be able to resume its incarnation");
             }
             HostSpec spec = spec();
             return new LivesetHost(new HostParts(spec, new RealMachine(spec), pool.indexOf(self)));

@@ -260,8 +260,8 @@ final class PendingFutures {
 
     /** Returns the message for a command or report that is refused because too many are pending. */
     static String tooMany(String things) {
-        return "Too many " + things + " wait for their answer or for the embedder, whose continuations do not return;"
-                + " let them return and try again.";
+        return "Too many " + things
+                + " are waiting for their answers or for the application's callbacks. Make sure that no callback blocks, and try again.";
     }
 
     private static StartResult failure(HostEnd end) {

@@ -46,8 +46,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
             // may not show the watchdog as armed yet, so the resume record decides.
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    "The former agent of this host ended with the watchdog armed and the machine has not been reset"
-                            + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.");
+                    "The former agent of this host ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.");
         } else if (spec.bootId() == null
                 && endsOnlyProcesses(spec, files)
                 && ResumeNotes.deadlineNanos(files, bootId) != 0) {
@@ -120,7 +119,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
     String sentence() {
         return goesOn()
                 ? "The agent resumes incarnation " + start.incarnation()
-                        + ", whose process had ended; its watchdog and its VMs run on."
+                        + ", whose process had ended; its watchdog and its VMs keep running."
                 : "The agent starts with incarnation " + start.incarnation() + ".";
     }
 }

@@ -22,7 +22,8 @@ public record VmDeadlines(Duration look, Duration start, Duration stop, Duration
     public VmDeadlines {
         for (Duration each : new Duration[] {look, start, stop, move}) {
             if (each.isNegative() || each.isZero()) {
-                throw new IllegalArgumentException("a deadline of the hypervisor is above 0, but one is " + each);
+                throw new IllegalArgumentException(
+                        "each deadline of the hypervisor must be positive, but one is " + each);
             }
         }
     }

@@ -290,7 +290,7 @@ class AgentDutyTest {
         assertEquals(List.of("arm 4000", "reset"), watchdog.told);
         futures.released();
         HostEnd end = futures.ended().get(10, TimeUnit.SECONDS);
-        assertTrue(assertInstanceOf(HostEnd.Fenced.class, end).sentence().contains("stood still"));
+        assertTrue(assertInstanceOf(HostEnd.Fenced.class, end).sentence().contains("was paused"));
         assertEquals(0, vms.starts);
     }
 

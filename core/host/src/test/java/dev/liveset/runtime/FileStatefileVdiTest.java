@@ -125,7 +125,7 @@ class FileStatefileVdiTest {
                 vdi.requireFormattable(1 << 20);
                 LivesetException full =
                         assertThrows(LivesetException.class, () -> vdi.requireFormattable(TwoMounts.BYTES));
-                assertTrue(full.getMessage().contains("(No space left on device); see that"), full::getMessage);
+                assertTrue(full.getMessage().contains("(No space left on device); make sure that"), full::getMessage);
             }
         }
     }

@@ -39,7 +39,7 @@ class LivesetHostBuilderTest {
         for (Consumer<LivesetHost.Builder> mistake : mistakes) {
             IllegalArgumentException refused =
                     assertThrows(IllegalArgumentException.class, () -> mistake.accept(LivesetHost.builder()));
-            assertTrue(refused.getMessage().contains(" is at least "), refused.getMessage());
+            assertTrue(refused.getMessage().contains(" must be at least "), refused.getMessage());
         }
         assertThrows(
                 ArithmeticException.class, () -> LivesetHost.builder().hypervisorDeadline(Duration.ofDays(200_000)));

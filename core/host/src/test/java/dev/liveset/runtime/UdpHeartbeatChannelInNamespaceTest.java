@@ -64,7 +64,7 @@ class UdpHeartbeatChannelInNamespaceTest {
                 System.getProperty("java.class.path"),
                 NamespaceHost.class.getName());
         assertEquals("""
-                Heartbeats from 10.99.0.1 to h3 (10.98.0.3) cannot be sent: Network is unreachable; give this host a route to there.
+                Heartbeats from 10.99.0.1 to h3 (10.98.0.3) cannot be sent: Network is unreachable; add a route to that address on this host.
                 plugged true
                 pulled true
                 """, said);

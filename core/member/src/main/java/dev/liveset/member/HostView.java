@@ -225,11 +225,6 @@ public final class HostView {
         return facts.supportsMaintenance;
     }
 
-    /** False if the host's manifest is not known. */
-    boolean lacks(Predicate<Capabilities> capability) {
-        return lacks(pool.picture().manifest(facts.index), capability);
-    }
-
     private static boolean lacks(@Nullable Manifest manifest, Predicate<Capabilities> capability) {
         return manifest != null && manifest.incarnation() > 0 && !capability.test(Capabilities.of(manifest));
     }

@@ -109,7 +109,7 @@ public final class Journal {
 
     private static long checked(long position) {
         if (position < 0) {
-            throw new IllegalArgumentException("a position is 0 or that of an event, not " + position);
+            throw new IllegalArgumentException("a position must be 0 or that of an event, not " + position);
         }
         return position;
     }

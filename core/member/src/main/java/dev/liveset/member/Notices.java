@@ -11,6 +11,7 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLink;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.support.EventText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,28 +31,16 @@ final class Notices {
             if (status != null && status.table().find(failed.vm()) == null) {
                 return Optional.empty(); // It is being added and has never run. Its problem will tell why.
             }
-            sentence = nameOf(failed.vm(), status) + " could not be started: " + failed.why() + ".";
+            sentence = EventText.failedStart(failed, nameOf(failed.vm(), status));
             return Optional.of(ofVm(failed.vm(), status, sentence, nowMillis));
         } else if (event instanceof PoolEvent.WouldHaveFenced fenced) {
             sentence = "This host would have been fenced: "
                     + HostFailure.cause(fenced.verdict().code()) + ".";
             return Optional.of(ofHost(self, sentence, nowMillis)
                     .with(Field.CAUSE, fenced.verdict().code()));
-        } else if (event instanceof PoolEvent.SectionRolledBack older) {
-            sentence = "The statefile returned outdated data for "
-                    + pool.host(older.host()).name() + ". Check the storage for a restored snapshot or a stale cache.";
-        } else if (event instanceof PoolEvent.GlobalSectionRolledBack) {
-            sentence =
-                    "The statefile returned outdated data. Check the storage for a restored snapshot or a stale cache.";
-        } else if (event instanceof PoolEvent.SectionOverwritten over) {
-            sentence = "The section of " + pool.host(over.host()).name() + " on the statefile could not be read for "
-                    + over.unreadable().toSeconds() + " s and was overwritten. Check that disk.";
-        } else if (event instanceof PoolEvent.Warning warning) {
-            sentence = warning.sentence();
-        } else {
-            return Optional.empty();
         }
-        return Optional.of(ofHost(self, sentence, nowMillis));
+        return EventText.warning(event, host -> pool.host(host).name())
+                .map(warning -> ofHost(self, warning, nowMillis));
     }
 
     static Optional<JournalEntry> of(PoolNews news, PoolStatus status, HostConfig self, long nowMillis) {

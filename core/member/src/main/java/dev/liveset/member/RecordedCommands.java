@@ -177,6 +177,11 @@ final class RecordedCommands {
             public CompletableFuture<CommandResult> submit(PoolCommand same) {
                 return CompletableFuture.completedFuture(accepted);
             }
+
+            @Override
+            public CommandResult show(CommandResult result) {
+                return result;
+            }
         };
         var unused = PoolOrders.via(alreadyGiven)
                 .move(move.vm(), supervisor.pool().idOf(move.toHost()))

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 
 /** The commands that a host has accepted from clients, and the order in which they have finished. Thread-safe. */
 final class Tickets {
-    /** The oldest result is forgotten beyond this number, which exceeds what a member lets wait. */
-    private static final int MOST = 16_384;
+    /** The maximum number of tickets. It exceeds the limit on pending commands. */
+    private static final int MAX_TICKETS = 16_384;
 
     /** So many are kept however old they are, because a client may ask for the end of an order at any time. */
     static final int FEWEST = 256;
@@ -63,9 +63,9 @@ final class Tickets {
         long nowNanos = clock.getAsLong();
         for (Iterator<Kept> oldest = kept.values().iterator(); oldest.hasNext() && kept.size() >= FEWEST; ) {
             Kept next = oldest.next();
-            if (kept.size() < MOST && nowNanos - next.usedNanos < KEPT_NANOS) {
+            if (kept.size() < MAX_TICKETS && nowNanos - next.usedNanos < KEPT_NANOS) {
                 return;
-            } else if (kept.size() >= MOST || next.ticket.end.isDone()) {
+            } else if (kept.size() >= MAX_TICKETS || next.ticket.end.isDone()) {
                 oldest.remove();
             }
         }

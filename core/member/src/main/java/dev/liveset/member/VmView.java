@@ -162,6 +162,13 @@ public final class VmView {
         return hosts(record.allowedHosts() & record.attributes().hosts(Attribute.CANNOT_START_ON));
     }
 
+    /** Returns whether the VM has {@link #unfitHosts}, and no other allowed host is online. */
+    public boolean isUnfitEverywhere() {
+        List<UUID> unfit = unfitHosts().stream().map(HostView::id).toList();
+        return !unfit.isEmpty()
+                && allowedHosts().stream().allMatch(host -> !host.isLive() || unfit.contains(host.id()));
+    }
+
     private List<HostView> hosts(long set) {
         return set == HostSet.EMPTY
                 ? List.of()

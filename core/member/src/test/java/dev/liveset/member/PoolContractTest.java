@@ -286,6 +286,22 @@ class PoolContractTest {
 
     @ParameterizedTest
     @EnumSource
+    void shouldStartAVmAnywayAndRecordThat(Kind kind) {
+        PoolOperations operations = pool(kind).operations();
+        UUID id = UUID.randomUUID();
+        operations.add(id, "restored-" + kind, 1, Map.of()).join().orThrow();
+
+        operations.startAnyway(id, second.id).done().join().orThrow();
+
+        assertEquals(second.id, vm(pool(kind), id).assignedHost().orElseThrow().id());
+        assertTrue(member.journal().history(id).stream()
+                .anyMatch(event -> event.message().contains("start anyway")));
+        operations.stop(id).done().join().orThrow();
+        operations.remove(id).join().orThrow();
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void shouldWaitUntilAHostIsEmptyAndUntilItIsBack(Kind kind) {
         PoolOperations operations = pool(kind).operations();
         operations.beginMaintenanceAnyway(second.id).join().orThrow();

@@ -62,9 +62,4 @@ final class CloserTest {
     long load(long s, long t, long room) {
         return room < s ? 0 : SimultaneousProof.roundUp(room + 1, gcd) - t;
     }
-
-    /** The weight of a VM of this size. */
-    static long weight(long s, long t, long size) {
-        return size + Math.max(0, Math.min(size, s) - t);
-    }
 }

@@ -19,10 +19,10 @@ final class Departure {
     }
 
     private static final String LOST_DISARMED =
-            "This host lost the pool while its watchdog was disarmed, so it stopped without a reset;"
+            "This host lost contact with the pool while its watchdog was disarmed, so it stopped without a reset;"
                     + " see what still runs on it before you start it again.";
     private static final String LOST_WITHOUT_HA =
-            "This host lost the pool while HA was off, so only its agent stopped; its VMs run on. Start the agent again.";
+            "This host lost contact with the pool while HA was off, so only its agent stopped; its VMs keep running. Start the agent again.";
 
     static final String OVERDUE = Refusal.DISARM_OVERDUE.of();
     static final String SUSPENDED = "The host is suspended. Its VMs keep running, and the next member takes them over.";

@@ -193,24 +193,22 @@ final class FenceVerdicts {
     private Evidence underlying(long nowNanos) {
         if (quorum.sr2()) {
             long outside = pool.countedHosts() & ~quorum.currentLiveset();
-            String unheard = "not every liveset host said any more that it hears this one";
+            String unheard = "some host of the liveset no longer confirmed that it hears this one";
             return new Evidence(
-                    "under it",
-                    "lies survival rule 2: the whole pool had lost the statefile, and "
+                    "the cause",
+                    "was survival rule 2: the whole pool had lost the statefile, and "
                             + (outside == 0
                                     ? unheard
-                                    : "either " + unheard + ", or of " + bits(outside)
-                                            + ", outside the liveset, one was not"
-                                            + " excluded, or was being taken in, or a write of this host from less than"
-                                            + " ten minutes ago might still hide its exclusion, so that it might form"
-                                            + " the pool alone"));
+                                    : "either " + unheard + ", or one of the hosts " + bits(outside)
+                                            + " outside the liveset might form the pool alone, because it was not excluded, was joining, or a write of this host from less than ten minutes ago might still hide its exclusion"));
         }
         if (quorum.online() && !quorum.statefileAccess()) {
             return new Evidence(
-                    "under it",
-                    "lies the statefile: the own section was last read back " + age(nowNanos, quorum.movedNanos(self)));
+                    "the cause",
+                    "was the statefile: this host's section was last read back "
+                            + age(nowNanos, quorum.movedNanos(self)));
         }
-        return quorum.inRound() ? new Evidence("under it", "lies a round of fault handling without a verdict") : null;
+        return quorum.inRound() ? new Evidence("the cause", "was a round of fault handling without a verdict") : null;
     }
 
     private static String age(long nowNanos, long thenNanos) {

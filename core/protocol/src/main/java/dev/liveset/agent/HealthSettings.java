@@ -28,13 +28,13 @@ public record HealthSettings(Duration interval, Duration timeout, int restarts, 
         require(timeout, "the timeout of the health check");
         require(restartTimeout, "the timeout of restarts");
         if (restarts < 0) {
-            throw new IllegalArgumentException("the number of restarts is not negative, but it is " + restarts);
+            throw new IllegalArgumentException("the number of restarts must not be negative, but it is " + restarts);
         }
     }
 
     private static void require(Duration time, String what) {
         if (time.isNegative() || time.isZero() || time.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(what + " is above 0 and at most a day, but it is " + time);
+            throw new IllegalArgumentException(what + " must be positive and at most a day, but it is " + time);
         }
     }
 }

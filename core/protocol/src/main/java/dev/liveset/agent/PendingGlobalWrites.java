@@ -29,7 +29,7 @@ final class PendingGlobalWrites {
     void want(PoolState state, long id, List<Output> effects) {
         if (commandId >= 0) {
             CommandResult overtaken =
-                    new CommandResult(CommandResult.Status.UNKNOWN, "Another pool state was asked for.");
+                    new CommandResult(CommandResult.Status.UNKNOWN, "A later command has set a different pool state.");
             effects.add(new Effect.AnswerCommand(commandId, overtaken));
         }
         wanted = state;

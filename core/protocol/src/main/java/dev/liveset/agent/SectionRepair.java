@@ -45,7 +45,7 @@ final class SectionRepair {
         for (long rest = armed ? quorum.toOverwrite(nowNanos) : 0; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (triedNanos[host] == quorum.unreadableNanos(host)) {
-                warn(host, "was overwritten and can still not be read");
+                warn(host, "was overwritten and still cannot be read");
             }
             triedNanos[host] = quorum.unreadableNanos(host);
             statefile.request(new Effect.OverwriteSection(host, ++attempts));
@@ -53,7 +53,7 @@ final class SectionRepair {
         for (long rest = quorum.leftUnreadable(); rest != 0; rest &= rest - 1) {
             warn(
                     HostSet.lowest(rest),
-                    "cannot be read, and is left alone as a host that was to overwrite it is gone since");
+                    "cannot be read, and is not overwritten because a host that was to do that has gone");
         }
     }
 
@@ -74,7 +74,7 @@ final class SectionRepair {
             String name = pool.host(host).name();
             effects.add(new Effect.Notify(new PoolEvent.Warning("The section of host " + name
                     + " on the statefile " + trouble + ": repair the disk and overwrite that section with zeros"
-                    + " (statefile dump tells where it lies), or start " + name + " again; until then " + name
+                    + " (a dump of the statefile shows its offset), or start " + name + " again; until then " + name
                     + " stays in the liveset and its VMs are not started elsewhere.")));
         }
     }

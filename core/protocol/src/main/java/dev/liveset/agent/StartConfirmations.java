@@ -58,11 +58,13 @@ final class StartConfirmations {
         String name = pool.host(host).name();
         if (word.incarnation() != PoolCommand.ConfirmHostDead.NOT_SAID
                 && word.incarnation() < quorum.incarnation(host)) {
-            return CommandResult.refused("Host " + name + " has started since that was said; look again.");
+            return CommandResult.refused(
+                    "Host " + name + " has started again since this confirmation was given; check it again.");
         }
         if (parts.machineCheck.hasStranger(nowNanos, host) || !quorum.confirmOff(nowNanos, host)) {
-            return CommandResult.refused("Host " + name + " has just shown life, so it is not off, and its VMs may"
-                    + " run. Take its power, wait until it is silent, and say it again.");
+            return CommandResult.refused(
+                    "Host " + name
+                            + " was running a moment ago, so it is not off, and its VMs may run. Power it off, wait until it is silent, and confirm again.");
         }
         isPending = true;
         return CommandResult.OK;

@@ -23,9 +23,7 @@ import java.util.List;
 final class StatefileIntake {
     /** The message for the operator when the statefile has a later incarnation of this host than the host knows of. */
     static final String ROLLED_BACK =
-            "The statefile knows a later start of this host than the host itself, whose clock or"
-                    + " state directory went back. This is noted now: start it again, or, if this machine is a"
-                    + " copy of that host, give it a host id of its own.";
+            "The statefile records a later start of this host than the host remembers, so its clock or its state directory was set back. That is corrected now; start it again. If this machine is a copy of another, give it a host id of its own.";
 
     private final AgentConfig config;
     private final LivesetQuorum quorum;

@@ -281,7 +281,7 @@ class AgentFenceStoriesTest {
     void shouldOfferAFenceOnlyWhileItsWatchdogIsArmed() {
         runAVm(1);
         CommandResult armed = command(1, new Command.Leave(false)).result();
-        assertTrue(armed.sentence().endsWith("or end the host once more to fence it."), armed::sentence);
+        assertTrue(armed.sentence().endsWith("Stopping the host a second time fences it."), armed::sentence);
         pool.step(1, new Event.CommandGiven(77, new Command.Disarm()));
         pool.run(5 * SECOND);
         assertFalse(pool.agents[1].status().armed());
@@ -336,7 +336,7 @@ class AgentFenceStoriesTest {
         pool.readsFail = 0b01;
         pool.run(200 * SECOND);
         String why = fenced(0, VerdictCode.WATCHDOG_STARVED).verdict().explanation();
-        assertTrue(why.contains("of 01, outside the liveset, one was not excluded, or was being taken in"), why);
+        assertTrue(why.contains("one of the hosts 01 outside the liveset might form the pool alone"), why);
     }
 
     @Test

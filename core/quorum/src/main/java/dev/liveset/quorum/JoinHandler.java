@@ -126,7 +126,7 @@ final class JoinHandler {
                 strangers = HostSet.with(strangers, host);
                 strangerSinceNanos[host] = nowNanos;
             }
-            default -> throw new IllegalArgumentException(decision + " is no decision about a join");
+            default -> throw new IllegalArgumentException(decision + " is not a decision about a join");
         }
     }
 

@@ -155,7 +155,7 @@ public interface Hypervisor {
      * find out whether the VM has left. Throw {@link VmBusyException} if the obstacle will pass by itself.
      */
     default void move(VmMove order) throws Exception {
-        throw new UnsupportedOperationException("This hypervisor moves no VM while it runs.");
+        throw new UnsupportedOperationException("This hypervisor does not support live migration.");
     }
 
     /**

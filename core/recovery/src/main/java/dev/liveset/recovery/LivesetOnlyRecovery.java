@@ -85,10 +85,11 @@ public final class LivesetOnlyRecovery implements VmRecovery {
         for (long rest = view.silentHosts & ~known; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             known = HostSet.with(known, host);
-            actions.tell(new PoolNews.FoundDead(
-                    host,
-                    "Host " + settings.name(host) + " was not in the pool when this host joined, and has shown no life"
-                            + " for longer than its watchdog waits."));
+            actions.tell(
+                    new PoolNews.FoundDead(
+                            host,
+                            "Host " + settings.name(host)
+                                    + " was not in the pool when this host joined, and has been silent for longer than its watchdog timeout."));
         }
     }
 
@@ -179,7 +180,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
             actions.answer(
                     commandId,
                     CommandResult.refused(
-                            "This pool is run without VM recovery, so it keeps no VMs; ask the software that does."));
+                            "This pool is run without VM recovery, so it keeps no VMs. Give the command to the software that manages them."));
         }
     }
 

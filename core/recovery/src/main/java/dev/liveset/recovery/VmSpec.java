@@ -73,16 +73,17 @@ public record VmSpec(
         attributes = Map.copyOf(attributes);
         int nameBytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (name.isBlank() || nameBytes > MAX_NAME_BYTES) {
-            throw invalid("A VM's name has 1 to " + MAX_NAME_BYTES + " bytes; '" + name + "' has " + nameBytes + ".");
+            throw invalid(
+                    "A VM's name must have 1 to " + MAX_NAME_BYTES + " bytes; '" + name + "' has " + nameBytes + ".");
         }
         if (memoryMib < 1) {
-            throw invalid("VM " + name + " needs at least 1 MiB of memory; say how much.");
+            throw invalid("VM " + name + " needs at least 1 MiB of memory; set its size.");
         }
         if (startDelay.isNegative() || startDelay.toMillis() > Integer.MAX_VALUE) {
-            throw invalid("The start delay of VM " + name + " is from 0 to 24 days.");
+            throw invalid("The start delay of VM " + name + " must be from 0 to 24 days.");
         }
         if (group < 0) {
-            throw invalid("The anti-affinity group of VM " + name + " is a number from 1, or 0 for none.");
+            throw invalid("The anti-affinity group of VM " + name + " must be a positive number, or 0 for none.");
         }
     }
 

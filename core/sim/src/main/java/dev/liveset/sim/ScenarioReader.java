@@ -137,7 +137,7 @@ final class ScenarioReader {
                 return bug;
             }
         }
-        throw wrong("rule", "is '" + setup.get("rule") + "', which is no rule that can be broken");
+        throw wrong("rule", "is '" + setup.get("rule") + "', which is not a rule that can be broken");
     }
 
     private PoolConfig pool(int hosts) {

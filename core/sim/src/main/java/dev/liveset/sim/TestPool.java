@@ -520,7 +520,7 @@ public final class TestPool implements AutoCloseable {
      */
     public TestPool every(Duration period, Runnable task) {
         if (period.toMillis() < 1) {
-            throw new IllegalArgumentException("the period is at least 1 ms, not " + period);
+            throw new IllegalArgumentException("the period must be at least 1 ms, not " + period);
         }
         return with(() -> run.every(period.toNanos(), task));
     }

@@ -70,7 +70,7 @@ class PlannedWorkTest {
         PoolOperations operations = pool.member(asked).operations();
         done(operations.tolerate(1));
         assertTrue(
-                pool.await(operations.beginMaintenance(host("h3"))).sentence().contains("--anyway"));
+                pool.await(operations.beginMaintenance(host("h3"))).sentence().contains("maintenance anyway"));
 
         done(operations.beginMaintenanceAnyway(host("h3")));
         done(operations.awaitMaintenance(host("h3")));

@@ -2,14 +2,18 @@ package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +53,8 @@ class StartAnywayTest {
         @Override
         public void start(VmRecord vm, Permit permit) throws IOException {
             if (isBroken || isOutdated && !vm.startsAnyway()) {
-                throw new VmNotStartedException("refused");
+                throw new VmNotStartedException(
+                        isBroken ? "refused" : "it was restored. Repair that, or start the VM anyway");
             }
             starts.add(host.name());
             host.startVm(vm.vm().uuid());
@@ -112,6 +117,21 @@ class StartAnywayTest {
         pool.await(operations.stop(db).done());
         isBroken = false;
         pool.await(operations.start(db).done());
+        assertEquals(List.of("h2"), starts);
+    }
+
+    @Test
+    void shouldGiveItsReasonAndIgnoreWhatAnInterruptedOverrideHasLeft() {
+        restore();
+        VmRecord carrier = VmRecord.agile(VmId.of(db), "db", 1, VmRecord.Protection.RESTART);
+        pool.await(pool.member("h3")
+                        .submit(PoolCommand.edit(
+                                carrier.withAttributes(Attributes.anyway(true)), Set.of(VmSetting.ATTRIBUTES))))
+                .orThrow();
+        pool.run(Duration.ofSeconds(3));
+
+        assertEquals(
+                Reason.OUTDATED_DATA, pool.await(operations.start(db).done()).reason());
         assertEquals(List.of("h2"), starts);
     }
 }

@@ -87,7 +87,7 @@ class BadInputIT {
     void shouldRefuseAHostThatIsNotOfThePool() throws Exception {
         String[] arguments = pool.host();
         arguments[4] = "00000000-0000-4000-8000-000000000009";
-        refuses("is not one of pool 'Lab'", arguments);
+        refuses("is not in pool 'Lab'", arguments);
         arguments[4] = "lab1";
         refuses("is not a UUID", arguments);
     }

@@ -50,7 +50,7 @@ class WatchdogCommandTest {
                         "result",
                         "--record",
                         directory.resolve("record").toString()));
-        assertTrue(out.toString().contains("no fire drill was made"), out::toString);
+        assertTrue(out.toString().contains("no fire drill has been run"), out::toString);
     }
 
     @Test

@@ -158,8 +158,8 @@ class ReadmeExampleE2E {
                         0, entry -> entry.what().matches(".*(Exception in thread|the example ended with (?!143)).*")),
                 timeline::transcript);
         return pool.machines().stream()
-                .allMatch(machine -> lastLine(timeline, machine.name(), "Phase ")
-                        .matches(".*Phase STARTED.* liveset \\{(10\\.9\\.0\\.\\d[, ]*){3}}.*, armed.*"));
+                .allMatch(machine -> lastLine(timeline, machine.name(), "This host is ")
+                        .matches(".*watchdog is armed. The liveset is (10\\.9\\.0\\.\\d, ){3}.*"));
     }
 
     /** Returns the host's last line with this text, or the first line of a later boot. */

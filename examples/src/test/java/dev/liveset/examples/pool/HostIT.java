@@ -103,7 +103,7 @@ class HostIT {
         Path file = Recording.ofLastLife(state).get(0);
         Files.write(file, new byte[] {1, 2, 3});
         assertEquals(1, replay.run("replay", file.toString()));
-        assertTrue(replay.err.toString().contains("is no recording;"), replay.err::toString);
+        assertTrue(replay.err.toString().contains("is not a recording;"), replay.err::toString);
         assertEquals(1, replay.run("replay", directory.toString()));
         assertTrue(replay.err.toString().contains("has no recordings;"), replay.err::toString);
     }

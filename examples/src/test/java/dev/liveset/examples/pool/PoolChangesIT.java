@@ -67,7 +67,7 @@ class PoolChangesIT {
         startACopyOfBeta();
 
         pool.done("ln -s first alias");
-        refused("ha disk $PWD/alias", "lives on that disk already");
+        refused("ha disk $PWD/alias", "already uses that disk");
         refused("ha disk $PWD/pool.conf", "is not a statefile of this pool");
         refused("ha disk second", "the same on every host");
         order("ha disk $PWD/second vms=300");

@@ -105,18 +105,18 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
 
     private static long checkedSize(Path device, int fd, PageMemory memory) {
         if (Libc.ioctl(fd, BLKGETSIZE64, memory.address(0, Long.BYTES)) < 0) {
-            throw refused(device, "is not a block device; open a plain file as a file");
+            throw refused(device, "is not a block device; open a plain file with FileStatefileVdi");
         }
         long size = memory.buffer().getLong(0);
         if (Libc.ioctl(fd, BLKSSZGET, memory.address(0, Integer.BYTES)) < 0) {
-            throw refused(device, "does not tell its sector size: " + Libc.strerror(Libc.errno()));
+            throw refused(device, "does not report its sector size: " + Libc.strerror(Libc.errno()));
         }
         int sector = memory.buffer().getInt(0);
         if (sector <= 0 || ALIGNMENT_BYTES % sector != 0) {
             throw refused(device, "has sectors of " + sector + " bytes; use a disk with 512 or 4096");
         }
         if ((Libc.fcntl(fd, Libc.F_GETFL, 0) & directFlag()) == 0) {
-            throw refused(device, "would be read through the page cache; use a disk that takes O_DIRECT");
+            throw refused(device, "would be read through the page cache; use a disk that supports O_DIRECT");
         }
         return size;
     }
@@ -125,8 +125,9 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
         return switch (errno) {
             case Libc.ENOENT -> "does not exist; check that the disk is attached to this host";
             case EROFS -> READ_ONLY;
-            case Libc.EACCES, Libc.EPERM -> "may not be opened by this user; run the host as one who may";
-            case Libc.EINVAL -> "does not take O_DIRECT, and a statefile is never opened buffered; use another disk";
+            case Libc.EACCES, Libc.EPERM ->
+                "may not be opened by this user; run the host as a user who has access to it";
+            case Libc.EINVAL -> "does not support O_DIRECT, which a statefile needs; use another disk";
             default -> "cannot be opened: " + Libc.strerror(errno);
         };
     }

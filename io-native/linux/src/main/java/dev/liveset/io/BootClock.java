@@ -29,7 +29,8 @@ public final class BootClock implements LongSupplier {
         Libc.require();
         if (Libc.clock_gettime(CLOCK_BOOTTIME, address) != 0) {
             throw new LivesetException(
-                    Code.INVALID_CONFIG, "This kernel has no clock that counts suspensions; do without this clock.");
+                    Code.INVALID_CONFIG,
+                    "This kernel has no clock that keeps counting while the machine is suspended; use the default clock.");
         }
     }
 

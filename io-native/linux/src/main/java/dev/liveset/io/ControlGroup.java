@@ -34,7 +34,7 @@ public record ControlGroup(Path directory) {
         if (!Files.exists(directory.resolve(MEMBERS)) || directory.getNameCount() < 4) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
-                    directory + " is no control group below a root; name the one in which the VMs run, as"
+                    directory + " is not a control group, or is the root group; name the one in which the VMs run, as"
                             + " /proc/PID/cgroup shows it for one of them.");
         }
     }

@@ -179,6 +179,7 @@ record DrillRecord(
     private static LivesetException wrong(Path file, String why) {
         return new LivesetException(
                 Code.WATCHDOG_ERROR,
-                "The file " + file + " is no fire drill's record: " + why + "; name another file, or make the drill.");
+                "The file " + file + " is not the record of a fire drill: " + why
+                        + "; name another file, or run the drill.");
     }
 }

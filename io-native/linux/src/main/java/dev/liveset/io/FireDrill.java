@@ -71,7 +71,7 @@ public final class FireDrill {
         try {
             return Files.readString(BOOT_ID, StandardCharsets.US_ASCII).strip();
         } catch (IOException e) {
-            throw error("needs a machine that tells its boot in " + BOOT_ID, e);
+            throw error("needs a machine that has a boot id in " + BOOT_ID, e);
         }
     }
 
@@ -96,7 +96,8 @@ public final class FireDrill {
                 .withModule(opener.module(device.identity()));
         try {
             drill.store(record);
-            says.accept("the device is " + device.identity() + ", set to " + seconds + " s; it is fed past that");
+            says.accept("the device is " + device.identity() + ", set to " + seconds
+                    + " s; it is first fed for longer than that");
             feed(device, seconds);
         } catch (LivesetException e) {
             stop(device);
@@ -113,7 +114,7 @@ public final class FireDrill {
         }
         stop(device);
         drill.ended(State.FAILED, "the machine was not reset").store(record);
-        says.accept("NOT RESET: " + device.identity() + " is no watchdog to rely on");
+        says.accept("NOT RESET: " + device.identity() + " is not a reliable watchdog");
     }
 
     /**
@@ -214,7 +215,7 @@ public final class FireDrill {
                         drill.timeoutSeconds(),
                         drill.delayMillis() / 1e3,
                         drill.detail()))
-                .orElse("no fire drill was made on this machine");
+                .orElse("no fire drill has been run on this machine");
     }
 
     /** Returns whether the {@link #result} is that the drill has passed. */

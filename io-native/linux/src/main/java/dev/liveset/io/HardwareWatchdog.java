@@ -284,7 +284,7 @@ public final class HardwareWatchdog implements Watchdog {
         }
         TimeoutTable tried = TimeoutTable.tryOut(device, (int) Math.min(seconds, Integer.MAX_VALUE));
         if (tried.shortest() < 0) {
-            reset("its watchdog makes more of every timeout than this host may live");
+            reset("its watchdog supports no timeout that is short enough");
             return false;
         }
         timeouts = tried;
@@ -350,11 +350,11 @@ public final class HardwareWatchdog implements Watchdog {
         }
         all.addAll(holder.findings());
         if (mayBeFedOnceMore && all.stream().noneMatch(one -> one.doubt() == WatchdogDoubt.NO_HOLDER)) {
-            all.add(new WatchdogFinding(
-                    WatchdogDoubt.NO_HOLDER,
-                    "The watchdog " + name()
-                            + " got its holder only after it was armed, so one more timeout is reckoned"
-                            + " with until it is armed anew"));
+            all.add(
+                    new WatchdogFinding(
+                            WatchdogDoubt.NO_HOLDER,
+                            "The watchdog " + name()
+                                    + " was armed before a second process held it open, so until it is armed again, the pool waits one timeout longer if this host fails"));
         }
         return List.copyOf(all);
     }
@@ -459,7 +459,7 @@ public final class HardwareWatchdog implements Watchdog {
 
     private void resetWhenTooLate() {
         if (deadlineNanos - latestLimitNanos > 0) {
-            reset("a pause carried out a feed too late to be taken back");
+            reset("it was paused while feeding its watchdog, which would now fire too late");
         }
     }
 
@@ -536,7 +536,7 @@ public final class HardwareWatchdog implements Watchdog {
         if (index != current) {
             int seconds = device.setTimeoutSeconds(timeouts.secondsAsked(index));
             if (seconds != timeouts.secondsRead(index) && timeouts.isSettable()) {
-                throw error("was set to " + timeouts.secondsRead(index) + " s and made " + seconds + " s of it");
+                throw error("was set to " + timeouts.secondsRead(index) + " s, but uses " + seconds + " s");
             }
             current = index;
         }

@@ -33,12 +33,13 @@ public record HardwareWatchdogConfig(
         for (WatchdogDoubt doubt : accepted) {
             if (!doubt.overridable()) {
                 throw new LivesetException(
-                        Code.INVALID_CONFIG, "The watchdog's " + doubt + " cannot be accepted; mend it.");
+                        Code.INVALID_CONFIG, "The watchdog's " + doubt + " cannot be accepted; fix it.");
             }
         }
         if (pretimeout.isNegative() || pretimeout.toSeconds() > 3_600) {
             throw new LivesetException(
-                    Code.INVALID_CONFIG, "A pretimeout is from 0 to 3600 s, but it is " + pretimeout.toSeconds() + ".");
+                    Code.INVALID_CONFIG,
+                    "A pretimeout must be from 0 to 3600 s, but it is " + pretimeout.toSeconds() + ".");
         }
     }
 

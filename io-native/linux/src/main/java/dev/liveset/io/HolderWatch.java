@@ -104,19 +104,19 @@ final class HolderWatch {
         String why = failure;
         List<WatchdogFinding> findings = new ArrayList<>();
         if (losses.get() > 0) {
-            findings.add(new WatchdogFinding(
-                    WatchdogDoubt.HOLDER_KILLED,
-                    "The process " + HolderProcess.NAME + " of the watchdog " + device + " was killed and replaced, "
-                            + losses.get()
-                            + " times until now; find out who kills it: when it dies together with this host, the"
-                            + " machine is reset later than the pool believes"));
+            findings.add(
+                    new WatchdogFinding(
+                            WatchdogDoubt.HOLDER_KILLED,
+                            "The process " + HolderProcess.NAME + " of the watchdog " + device
+                                    + " was killed and replaced, "
+                                    + losses.get()
+                                    + " times so far. Find out what kills it: if it dies together with this host's process, the machine is reset later than the pool expects"));
         }
         if (!why.isEmpty()) {
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.NO_HOLDER,
-                    "Nothing keeps the watchdog " + device
-                            + " open for certain when this host's process dies, so one more"
-                            + " timeout is reckoned with: " + why));
+                    "No process is certain to keep the watchdog " + device
+                            + " open if this host's process dies, so the pool then waits one timeout longer: " + why));
         }
         return findings;
     }

@@ -41,7 +41,7 @@ public record KeeperConfig(
         if (vmsOutsideGroup && !acceptVmsOutsideGroup) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
-                    "The keeper cannot stop VMs outside the host's process group, so it is no watchdog for them:"
+                    "The keeper cannot stop VMs outside the host's process group, so it cannot fence them:"
                             + " use the hardware watchdog, or set acceptVmsOutsideGroup and do without automatic"
                             + " restarts of this host's VMs.");
         }

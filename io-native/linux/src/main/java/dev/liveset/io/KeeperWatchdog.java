@@ -254,7 +254,7 @@ public final class KeeperWatchdog implements Watchdog {
         long keeperNanos = receivedFrame.getLong(KeeperFrame.SENT_AT);
         boolean sameClock = keeperNanos - startedAt >= 0 && System.nanoTime() - keeperNanos >= 0;
         if (receivedFrame.getLong(KeeperFrame.VERB) != KeeperFrame.HELLO || !sameClock) {
-            throw error("does not speak like one, or has another clock; use the same Java for both");
+            throw error("gave an invalid answer, or has a different clock; use the same Java for both");
         }
     }
 

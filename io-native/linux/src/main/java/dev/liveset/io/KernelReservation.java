@@ -91,8 +91,7 @@ public final class KernelReservation implements DiskReservation {
 
     private ReservationReport call(String what, long request, Consumer<ByteBuffer> argument) {
         if (isPartOfDisk()) {
-            return report(
-                    Status.UNSUPPORTED, what, "not tried, for it would cover all of the disk that this is a part of");
+            return report(Status.UNSUPPORTED, what, "not tried on a partition, because it would cover the whole disk");
         }
         // Open read-only. Otherwise programs that watch the device for writers would rescan it every time.
         int fd = Libc.open(device.toString(), Libc.O_NONBLOCK | Libc.O_CLOEXEC, 0);
@@ -177,7 +176,7 @@ public final class KernelReservation implements DiskReservation {
     }
 
     private ReservationReport unsupported(String what) {
-        return report(Status.UNSUPPORTED, what, "the disk or its driver knows no reservations");
+        return report(Status.UNSUPPORTED, what, "the disk or its driver does not support reservations");
     }
 
     private ReservationReport report(Status status, String what, String answer) {

@@ -95,7 +95,7 @@ final class LinuxWatchdogDevice implements WatchdogDevice {
     private static String holders(Path path) {
         List<DeviceHolder> holders = DeviceHolder.of(path);
         return holders.isEmpty()
-                ? "by a program that cannot be named, or was left running by one; stop that one's use of it first"
+                ? "by an unknown program, or was left running by one; stop that program from using it first"
                 : "by " + WatchdogExamination.words(holders);
     }
 

@@ -64,7 +64,9 @@ public final class ProcessCare {
             int policy = SCHED_RR | SCHED_RESET_ON_FORK;
             return Libc.sched_setscheduler(CALLING_THREAD, policy, memory.address(0, Integer.BYTES)) == 0
                     ? Optional.empty()
-                    : refused("the agent's thread cannot run first", "allow it (LimitRTPRIO=" + priority + ")")
+                    : refused(
+                                    "the agent's thread cannot get real-time priority",
+                                    "allow it (LimitRTPRIO=" + priority + ")")
                             .map(
                                     advice -> advice
                                             + " A kernel with CONFIG_RT_GROUP_SCHED refuses even root while any service has a CPUWeight; clear that setting.");
@@ -99,7 +101,7 @@ public final class ProcessCare {
     }
 
     private static Optional<String> refused(String what, String remedy) {
-        return Optional.of("Of this process, " + what + ": " + Libc.strerror(Libc.errno()) + "; " + remedy
+        return Optional.of("In this process, " + what + ": " + Libc.strerror(Libc.errno()) + "; " + remedy
                 + ", or run it as root.");
     }
 }

@@ -115,11 +115,11 @@ final class WatchdogExamination {
             facts.add("device " + config.device() + ": " + identity + ", options 0x"
                     + Integer.toHexString(device.options()));
             facts.add("last reset " + (opener.resetByWatchdog() ? "by this watchdog" : "not by this watchdog")
-                    + ", as far as its driver tells");
+                    + ", according to its driver");
             findings.addAll(WatchdogProof.ofKind(device, opener.nowayout()));
             int set = device.setTimeoutSeconds(seconds);
             int read = set < 0 ? device.timeoutSeconds() : set;
-            facts.add("asked for " + seconds + " s it is set to " + read + " s");
+            facts.add("when asked for " + seconds + " s, it is set to " + read + " s");
             findings.addAll(WatchdogProof.ofDevice(
                     identity, drill, seconds, read, config.device().toString()));
             boolean pretimeout = (device.options() & WatchdogDevice.PRETIMEOUT) != 0;

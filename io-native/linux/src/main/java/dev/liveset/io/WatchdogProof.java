@@ -95,7 +95,7 @@ public record WatchdogProof(
         if (drill.isEmpty()) {
             return List.of(new WatchdogFinding(
                     WatchdogDoubt.UNDRILLED,
-                    "Nobody has seen the watchdog " + device + " reset this machine; make its fire drill while no VM"
+                    "Nobody has seen the watchdog " + device + " reset this machine; run its fire drill while no VM"
                             + " runs here, or accept UNDRILLED"));
         }
         DrillRecord record = drill.get();
@@ -103,15 +103,14 @@ public record WatchdogProof(
             return List.of(new WatchdogFinding(
                     WatchdogDoubt.DRILL_FAILED,
                     "The watchdog " + device + " (" + record.identity() + ") failed its fire drill: " + record.detail()
-                            + "; use another driver and make the drill again"));
+                            + "; use another driver and repeat the drill"));
         }
         if (record.lateMillis() > FireDrill.LATE_MILLIS) {
             return List.of(new WatchdogFinding(
                     WatchdogDoubt.DRILL_LATE,
                     String.format(
                             Locale.ROOT,
-                            "The watchdog %s came %.2f s late in its fire drill; use another driver, or accept DRILL_LATE,"
-                                    + " which makes the pool wait so much longer for this host, and more in proportion"
+                            "The watchdog %s fired %.2f s late in its fire drill; use another driver, or accept DRILL_LATE, which makes the pool wait that much longer for this host, and more in proportion"
                                     + " if its watchdog timeout is longer than the %d s of the drill",
                             device,
                             record.lateMillis() / 1e3,
@@ -179,19 +178,20 @@ public record WatchdogProof(
         if (read != asked) {
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.ROUNDED,
-                    name + " makes " + read + " s of a timeout of " + asked
-                            + " s; choose timings with a watchdog timeout that it has, or accept ROUNDED"));
+                    name + " uses " + read + " s when it is set to " + asked
+                            + " s; choose timings with a watchdog timeout that it supports, or accept ROUNDED"));
         }
         if (drill.isPresent() && !drill.get().identity().equals(identity)) {
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.OTHER_DRILL,
-                    name + " is not the one of the fire drill, which was "
-                            + drill.get().identity() + "; make the drill again, or accept OTHER_DRILL"));
+                    name + " is not the device that was drilled, which was "
+                            + drill.get().identity() + "; repeat the drill, or accept OTHER_DRILL"));
         }
         if (identity.equals(SOFTDOG)) {
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.SOFTWARE,
-                    name + " is a timer of the kernel itself: a kernel that hangs resets nothing; prefer the"
+                    name
+                            + " is a timer of the kernel itself, so it cannot reset a machine whose kernel hangs; prefer the"
                             + " machine's own watchdog"));
         }
         return findings;

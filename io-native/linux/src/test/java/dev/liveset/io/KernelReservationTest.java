@@ -24,7 +24,7 @@ class KernelReservationTest {
     @Test
     void shouldNotReserveTheDiskBelowAPartOfIt() throws Exception {
         Path known = Files.createDirectories(devices.resolve(SameDevice.number(ZERO)));
-        String part = "not tried, for it would cover all of the disk that this is a part of";
+        String part = "not tried on a partition, because it would cover the whole disk";
         Files.createFile(known.resolve("partition"));
         assertAnswer(part);
         Files.delete(known.resolve("partition"));
@@ -34,7 +34,7 @@ class KernelReservationTest {
         Files.writeString(uuid, "mpath-3600140500000000");
         assertAnswer("not tried on a multipath device, where the kernel drops the registration if one path is down");
         Files.delete(uuid);
-        assertAnswer("the disk or its driver knows no reservations");
+        assertAnswer("the disk or its driver does not support reservations");
     }
 
     @Test

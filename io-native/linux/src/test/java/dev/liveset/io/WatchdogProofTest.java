@@ -170,7 +170,7 @@ class WatchdogProofTest {
     void shouldRefuseATimeoutThatTheDriverSilentlyRounds() {
         passDrill();
         driver.stepSeconds = 8;
-        assertTrue(refusal(unproven.provenBy(record)).contains("makes 16 s of a timeout of 20 s"));
+        assertTrue(refusal(unproven.provenBy(record)).contains("uses 16 s when it is set to 20 s"));
         assertFalse(driver.running);
         assertEquals(
                 16 * SECOND,

@@ -113,7 +113,7 @@ public abstract sealed class CheckedMemory implements AutoCloseable permits Chro
     private void checkInts(int offset, int[] array) {
         check(offset, array.length * Integer.BYTES);
         if (offset % Integer.BYTES != 0) {
-            throw new IllegalArgumentException("offset " + offset + " is no multiple of 4");
+            throw new IllegalArgumentException("offset " + offset + " is not a multiple of 4");
         }
     }
 
@@ -134,7 +134,7 @@ public abstract sealed class CheckedMemory implements AutoCloseable permits Chro
         int length = to - from;
         checkField(page, from, length);
         if (length % Integer.BYTES != 0) {
-            throw new IllegalArgumentException(length + " bytes are no whole words");
+            throw new IllegalArgumentException(length + " bytes are not a whole number of words");
         }
         return length / Integer.BYTES;
     }

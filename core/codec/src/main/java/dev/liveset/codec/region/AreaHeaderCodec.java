@@ -118,7 +118,7 @@ public final class AreaHeaderCodec {
             return "of another generation";
         }
         if (sealed(memory, at) == Seal.Verdict.FORGED) {
-            return "the HMAC fits no key that was given";
+            return "the HMAC matches none of the given keys";
         }
         return decode(memory, at).isPresent() ? "valid" : "a field is out of range";
     }

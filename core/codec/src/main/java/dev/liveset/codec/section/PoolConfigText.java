@@ -86,7 +86,7 @@ public final class PoolConfigText {
         if (name.chars().anyMatch(Character::isISOControl)) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "A name that the hosts of a pool tell each other has no tab and no line break; write it without.");
+                    "A name in the pool's configuration must not contain a tab or a line break; remove it.");
         }
         return name;
     }

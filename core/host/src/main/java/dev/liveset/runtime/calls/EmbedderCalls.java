@@ -133,7 +133,7 @@ public final class EmbedderCalls {
     /** Checks the deadline again, because the call may have been queued while the machine was suspended. */
     private void startInTime(VmRecord vm, Permit permit, Consumer<Throwable> end) {
         if (overdue.getAsBoolean()) {
-            end.accept(new VmNotStartedException("this host stood still past its watchdog's deadline"));
+            end.accept(new VmNotStartedException("this host was paused past its watchdog's deadline"));
         } else if (vm.unmirroredHost() >= 0 && vm.unmirroredHost() != permit.host()) {
             end.accept(new VmNotStartedException("its latest disks were not mirrored, so it could lose writes here"));
         } else {

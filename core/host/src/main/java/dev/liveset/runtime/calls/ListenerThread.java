@@ -129,7 +129,7 @@ public final class ListenerThread implements AutoCloseable {
                     onNews.accept(event.news());
                 }
             } catch (RuntimeException | Error e) {
-                log.error("The pool listener threw; the event counts as told.", e);
+                log.error("The pool listener has thrown an exception; the event is not delivered again.", e);
             }
         }
     }

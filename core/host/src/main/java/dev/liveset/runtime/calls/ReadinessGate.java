@@ -136,7 +136,7 @@ public final class ReadinessGate implements HypervisorPort {
         try {
             isReady = check.isReady(one.vm);
         } catch (Exception | Error e) {
-            log.debug("Whether VM " + one.vm.name() + " is ready could not be told: " + e);
+            log.debug("The readiness check of VM " + one.vm.name() + " has failed: " + e);
         }
         synchronized (this) {
             one.isReady = isReady;

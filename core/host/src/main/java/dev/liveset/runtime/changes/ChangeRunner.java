@@ -132,7 +132,7 @@ public final class ChangeRunner implements PoolWords {
     public void replace(StatefilePlace place, boolean neverReturns, long patienceNanos, long commandId) {
         String obstacle;
         if (newDisk == null) {
-            obstacle = "Host " + running.host(self).name() + " was not started so that it could move to another disk.";
+            obstacle = "Host " + running.host(self).name() + " was started without support for moving to another disk.";
         } else if (place.equals(StatefilePlace.GIVEN) || !DiskMessageCodec.fits(place.disk())) {
             obstacle = "The new disk needs a name, of at most 900 bytes.";
         } else {
@@ -157,8 +157,7 @@ public final class ChangeRunner implements PoolWords {
     /** Returns why this host cannot store or run the configuration, or null if it can. */
     private String obstacle(PoolConfig next) {
         return port == null
-                ? "Host " + running.host(self).name()
-                        + " was not started so that it could switch to another configuration."
+                ? "Host " + running.host(self).name() + " was started without support for changing its configuration."
                 : StatefileStore.refusal(running, next);
     }
 
@@ -223,7 +222,7 @@ public final class ChangeRunner implements PoolWords {
             later.run();
             return;
         }
-        end.accept("The pool has taken on configuration " + number + "; a new agent continues with it.", later);
+        end.accept("The pool has switched to configuration " + number + "; a new agent continues with it.", later);
     }
 
     @Override

@@ -117,7 +117,7 @@ final class NewDisk {
     static DiskWorked declined(DiskWork work) {
         return work.step() == DiskWork.Step.RETURN
                 ? done(Outcome.RETURNED)
-                : refusal("It was not started so that it could move to another disk.");
+                : refusal("It was started without support for moving to another disk.");
     }
 
     DiskWorked carryOut(DiskWork work) {

@@ -52,7 +52,7 @@ public final class CommandChannel implements AutoCloseable {
         if (message == null) {
             if (sourceHost != lastRefused) { // A flood of them is logged once.
                 lastRefused = sourceHost;
-                log.warn("An order for the pool from " + (sourceHost < 0 ? "a stranger" : "host index " + sourceHost)
+                log.warn("A command for the pool from " + (sourceHost < 0 ? "a stranger" : "host index " + sourceHost)
                         + " was dropped: it is damaged, of another pool, or signed with another key.");
             }
             return null;
@@ -99,7 +99,7 @@ public final class CommandChannel implements AutoCloseable {
             if (!packet.isCommand()) {
                 throw e;
             }
-            String why = "The order cannot be passed to the master: " + e.getMessage() + ".";
+            String why = "The command cannot be passed to the master: " + e.getMessage() + ".";
             return new Input.Forwarded(packet.answer(Ticket.NONE, State.REFUSED, why));
         }
     }

@@ -355,7 +355,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
             hasResealFailed = false;
         } catch (IOException e) {
             if (!hasResealFailed) {
-                report("What an older key signed on the statefile could not be signed again yet; keep that key: "
+                report("Some data on the statefile could not be signed with the new key yet, so keep the old key: "
                         + IoReason.of(e) + ".");
             }
             hasResealFailed = true;
@@ -447,7 +447,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
                 store.writeLastWords(last.words());
             }
         } catch (IOException | RuntimeException e) {
-            log.debug("The last words could not be written: " + e);
+            log.debug("The reason for this host's end could not be written to the statefile: " + e);
         }
     }
 

@@ -189,7 +189,7 @@ public final class Metrics {
                 }
             }
             if (windows.length == MOST_READERS) {
-                throw new IllegalStateException("more than " + MOST_READERS + " readers of a host's figures");
+                throw new IllegalStateException("more than " + MOST_READERS + " readers of a host's metrics");
             }
             Window[] more = Arrays.copyOf(windows, windows.length + 1);
             more[windows.length] = new Window(reader, new AtomicIntegerArray(new int[] {last, last}));

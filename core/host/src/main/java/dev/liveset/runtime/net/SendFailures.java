@@ -85,7 +85,7 @@ public final class SendFailures implements AutoCloseable {
             } catch (InterruptedException e) {
                 // Either the channel was closed, which the loop detects, or the interrupt can be ignored.
             } catch (RuntimeException e) {
-                LoggerFactory.getLogger("dev.liveset").error("Who hears of troubles with heartbeats failed.", e);
+                LoggerFactory.getLogger("dev.liveset").error("The listener for heartbeat errors has failed.", e);
             }
         }
     }
@@ -120,10 +120,10 @@ public final class SendFailures implements AutoCloseable {
 
     private static String remedy(String cause, int port) {
         return switch (cause) {
-            case "Network is unreachable", "No route to host" -> "give this host a route to there";
+            case "Network is unreachable", "No route to host" -> "add a route to that address on this host";
             case "Message too long" -> "raise the MTU of this network to 1500 bytes";
             case "Operation not permitted" -> "let UDP port " + port + " pass this host's own firewall";
-            default -> "see that this host can reach that address from its own";
+            default -> "check that this host can reach that address from its own";
         };
     }
 }

@@ -119,7 +119,7 @@ public final class MachineBoot {
         } catch (IOException | IllegalArgumentException e) {
             throw new LivesetException(
                     Code.INVALID_LOCALHOST_STATE,
-                    "This machine tells no boot id in " + BOOT_ID + "; supply one that changes with every boot.",
+                    "This machine has no boot id in " + BOOT_ID + "; supply one that changes with every boot.",
                     e);
         }
     }

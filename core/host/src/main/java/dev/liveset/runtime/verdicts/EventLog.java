@@ -1,17 +1,22 @@
 package dev.liveset.runtime.verdicts;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.Words;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.runtime.support.BoundedLog;
+import dev.liveset.runtime.support.EventText;
 
-/** Logs the pool's events. A status is logged only if its line differs from the previous one. */
+/** Logs the pool's events. A status is logged only if it has changed, and the protocol's phases only at DEBUG. */
 public final class EventLog {
+    private static final String OFFLINE = "This host is offline.";
+
     private final PoolConfig pool;
     private final BoundedLog log;
     private String lastPicture = "";
+    private String lastState = OFFLINE;
 
     public EventLog(PoolConfig pool, BoundedLog log) {
         this.pool = pool;
@@ -35,30 +40,15 @@ public final class EventLog {
         } else if (event instanceof PoolEvent.Overcommitted alert) {
             log.warn(
                     alert.raised()
-                            ? "The pool is overcommitted: it is to tolerate " + alert.target()
-                                    + " host failures and can promise " + alert.planExistsFor() + "."
+                            ? "Overcommitted: " + EventText.shortfall(alert) + "."
                             : "The pool is no longer overcommitted.");
         } else if (event instanceof PoolEvent.PromiseDropped dropped) {
-            log.info("The pool can tolerate " + dropped.planExistsFor() + " host failures now, before it were "
+            log.info("The pool now tolerates " + Words.count(dropped.planExistsFor(), "host failure") + " instead of "
                     + dropped.before() + ".");
         } else if (event instanceof PoolEvent.RestartFailed failed) {
-            log.warn("VM " + failed.vm() + " could not be started: " + failed.why());
-        } else if (event instanceof PoolEvent.SectionRolledBack older) {
-            log.warn("The statefile shows an older section of host " + name(older.host()) + " (start "
-                    + older.incarnation() + ", write " + older.sequence() + ") than it showed before, which is not"
-                    + " believed; see that nobody restores or copies the disk while HA runs, and that no cache lies"
-                    + " before it.");
-        } else if (event instanceof PoolEvent.GlobalSectionRolledBack older) {
-            log.warn("The statefile shows an older global section (write " + older.sequence() + ") than it showed"
-                    + " before (write " + older.newest() + "); unless two hosts wrote it at the same moment, see that"
-                    + " nobody restores or copies the disk while HA runs, and that no cache lies before it.");
-        } else if (event instanceof PoolEvent.SectionOverwritten over) {
-            log.warn("The section of host " + name(over.host()) + " on the statefile could not be read for "
-                    + over.unreadable().toSeconds()
-                    + " s and was overwritten, so that the host's silence can be proven;"
-                    + " look after the disk.");
-        } else if (event instanceof PoolEvent.Warning warning) {
-            log.warn(warning.sentence());
+            log.warn(EventText.failedStart(failed, "VM " + failed.vm()));
+        } else {
+            EventText.warning(event, this::name).ifPresent(log::warn);
         }
     }
 
@@ -70,7 +60,18 @@ public final class EventLog {
                 + (status.armed() ? ", armed." : ", not armed.");
         if (!picture.equals(lastPicture)) {
             lastPicture = picture;
-            log.info(picture);
+            log.debug(picture);
+        }
+        String state = status.online()
+                ? "This host is online, and its watchdog is " + (status.armed() ? "armed" : "not armed")
+                        + ". The liveset is " + String.join(", ", pool.names(status.liveset()))
+                        + (status.master() < 0
+                                ? ", and has no master."
+                                : ", and the master is " + name(status.master()) + ".")
+                : OFFLINE;
+        if (!state.equals(lastState)) {
+            lastState = state;
+            log.info(state);
         }
     }
 

@@ -205,7 +205,7 @@ public final class VerdictStore implements AutoCloseable {
                 wish(new CountDownLatch(1)); // The ids must be on record before a slot is reused.
             }
         } catch (IOException e) {
-            log.warn("Former verdicts cannot be read from " + files.path(FILE) + " (" + IoReason.of(e) + ").");
+            log.warn("Earlier verdicts cannot be read from " + files.path(FILE) + " (" + IoReason.of(e) + ").");
         }
     }
 }

@@ -35,7 +35,7 @@ class SendFailuresTest {
         }
         assertEquals(
                 List.of("Heartbeats from 10.0.0.1 to h2 (10.0.0.2) cannot be sent: Network is unreachable;"
-                        + " give this host a route to there."),
+                        + " add a route to that address on this host."),
                 told);
         failing(1, 1, new IOException("Operation not permitted"));
         troubles.look();

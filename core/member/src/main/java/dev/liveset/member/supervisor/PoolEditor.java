@@ -91,8 +91,9 @@ public final class PoolEditor {
         return host.submit(new Command.ForPool(PoolCommand.hostOn(placeOf(supervisor.pool(), machine.id()))))
                 .thenAccept(result -> {
                     if (result.status() != CommandResult.Status.DONE) {
-                        throw unfinished(machine.name() + " has its place, but may still be in maintenance. "
-                                + result.sentence());
+                        throw unfinished(
+                                machine.name() + " is in the pool's configuration, but may still be in maintenance. "
+                                        + result.sentence());
                     }
                 });
     }

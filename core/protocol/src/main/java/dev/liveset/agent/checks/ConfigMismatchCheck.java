@@ -147,9 +147,9 @@ public final class ConfigMismatchCheck {
 
     private String runsWith(int host, boolean hasOtherHosts) {
         String what = hasOtherHosts
-                ? "another list of hosts than this host, or another version of the pool's configuration. If the pool"
+                ? "a different list of hosts from this host's, or another version of the pool's configuration. If the pool"
                         + " has just changed, start this host again; otherwise give every host the same list."
-                : "other timings than this host; give every host the same.";
+                : "different timings from this host's; give every host the same timings.";
         String who = HostSet.contains(pool.countedHosts(), host)
                 ? "Host " + pool.host(host).name()
                 : "The host in slot " + host + ", which is vacant in this host's configuration,";

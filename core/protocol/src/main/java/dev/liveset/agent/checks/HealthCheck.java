@@ -122,10 +122,10 @@ public final class HealthCheck {
         if (!reportedSpared) {
             reportedSpared = true;
             String sentence =
-                    "The management agent of this host is not well: " + error + ". The host is not reset, because "
+                    "The management agent of this host is unhealthy: " + error + ". The host is not reset, because "
                             + (anotherIsWell
                                     ? "that did not help " + resets + " times since yesterday."
-                                    : "the agents of the other hosts are not well either.")
+                                    : "the agents of the other hosts are unhealthy too.")
                             + " Check the agent.";
             effects.add(new Effect.Notify(new PoolEvent.Warning(sentence), new PoolNews.ManagementIll(self, sentence)));
         }

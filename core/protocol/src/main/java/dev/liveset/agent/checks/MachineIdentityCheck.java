@@ -65,7 +65,7 @@ public final class MachineIdentityCheck {
                             new PoolEvent.Warning(
                                     "Two machines run as host "
                                             + pool.host(HostSet.lowest(rest)).nameAndAddress()
-                                            + ": the second one is not believed. One is a copy of the other; switch it off, or give it an id of its own.")));
+                                            + ": the second one is ignored. One is a copy of the other; switch it off, or give it an id of its own.")));
         }
         told |= strangers;
     }

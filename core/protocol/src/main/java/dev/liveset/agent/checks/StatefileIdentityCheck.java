@@ -81,7 +81,7 @@ public final class StatefileIdentityCheck {
             if (heard && (unread || cannotMeet && HostSet.contains(readUsNever, host))) {
                 return "This host and " + pool.host(host).name()
                         + " hear each other, but do not read what the other writes on the statefile: they use"
-                        + " different disks, or something between them keeps copies; give every host the same disk.";
+                        + " different disks, or there is a cache in between; give every host the same disk.";
             }
         }
         return null;

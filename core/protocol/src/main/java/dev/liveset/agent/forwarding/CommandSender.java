@@ -270,7 +270,7 @@ final class CommandSender {
     private void await(long nowNanos, Passed passed, PoolStatus status) {
         boolean removed = status.online() && !HostSet.contains(status.liveset(), passed.to);
         if (removed || nowNanos - passed.heardNanos >= Math.max(SILENCE_NANOS, heartbeatTimeoutNanos + ANSWER_NANOS)) {
-            end(passed, unknown("Host " + names.apply(passed.to) + " got the order and does not answer any more"));
+            end(passed, unknown("Host " + names.apply(passed.to) + " received the command and has stopped answering"));
         } else if (nowNanos - passed.nextNanos >= 0) {
             send(nowNanos, passed, status);
         }
@@ -341,7 +341,7 @@ final class CommandSender {
     private void takeTicket(long nowNanos, Passed passed, Ticket ticket) {
         long masterIncarnation = passed.ticket.incarnation();
         if (passed.mayBeBegun && ticket.incarnation() > masterIncarnation) {
-            end(passed, unknown("Host " + names.apply(passed.to) + " got the order and has restarted since"));
+            end(passed, unknown("Host " + names.apply(passed.to) + " received the command and has restarted since"));
         } else if (ticket.incarnation() > masterIncarnation
                 || ticket.incarnation() == masterIncarnation && isLater(ticket, passed.ticket)) {
             passed.ticket = ticket;
@@ -384,6 +384,6 @@ final class CommandSender {
 
     private static CommandResult unknown(String what) {
         return new CommandResult(
-                Status.UNKNOWN, what + ", so it may be carried out or not; look before you repeat it.");
+                Status.UNKNOWN, what + ", so it may or may not take effect. Check the pool before you repeat it.");
     }
 }

@@ -251,7 +251,7 @@ public final class Arming {
             return;
         }
         if (event.timeoutNanos() > timings.watchdogTimeoutNanos()) {
-            failure = "it counts longer than it was told to";
+            failure = "its timeout is longer than the one that was set";
             state = State.ARMED; // It is running anyway; the departure disarms it.
             return;
         }

@@ -117,9 +117,9 @@ public final class OutageReporter {
             boolean hasGrace = pool.mode() == PoolConfig.Mode.STRICT;
             String sentence = "The statefile did not answer this host for more than "
                     + seconds(timings.statefileTimeoutNanos() / 2)
-                    + ". A host that alone lacks it for "
+                    + ". A host can be reset if it loses the statefile for "
                     + seconds(hasGrace ? timings.storageGraceNanos() : timings.statefileTimeoutNanos())
-                    + " can be reset. Check the storage and the path to it.";
+                    + " while the others have it. Check the storage and the path to it.";
             add(effects, new PoolNews.LimitNear(self, true, sentence));
         }
         long peers = HostSet.without(near, self);

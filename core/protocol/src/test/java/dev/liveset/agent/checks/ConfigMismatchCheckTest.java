@@ -43,13 +43,14 @@ class ConfigMismatchCheckTest {
         write(2, hosts + 1, timings);
         String name = POOL.host(2).name();
         assertEquals(
-                "Host " + name + " runs with another list of hosts than this host, or another version of the pool's"
+                "Host " + name
+                        + " runs with a different list of hosts from this host's, or another version of the pool's"
                         + " configuration. If the pool has just changed, start this host again; otherwise give every"
                         + " host the same list.",
                 config.trouble(1, snapshot, false));
         write(2, hosts, timings + 1);
         assertEquals(
-                "Host " + name + " runs with other timings than this host; give every host the same.",
+                "Host " + name + " runs with different timings from this host's; give every host the same timings.",
                 config.trouble(2, snapshot, false));
         write(2, hosts, timings);
         assertNull(config.trouble(3, snapshot, false));
@@ -62,7 +63,7 @@ class ConfigMismatchCheckTest {
         assertNull(config.trouble(0, snapshot, false));
         assertNull(config.trouble(T2 + 1, snapshot, true), "that host is dead");
         write(2, 4711, 4711);
-        assertTrue(config.trouble(T2 + 2, snapshot, true).contains("another list of hosts"));
+        assertTrue(config.trouble(T2 + 2, snapshot, true).contains("a different list of hosts"));
     }
 
     @Test
@@ -84,9 +85,9 @@ class ConfigMismatchCheckTest {
         beat.currentLiveset = 0b010;
         assertNull(config.trouble(beat));
         beat.configDigest ^= 1;
-        assertTrue(config.trouble(beat).contains("another list of hosts"));
+        assertTrue(config.trouble(beat).contains("a different list of hosts"));
         beat.configDigest ^= 1 | 1 << 16;
-        assertTrue(config.trouble(beat).contains("other timings"));
+        assertTrue(config.trouble(beat).contains("different timings"));
         beat.currentLiveset = 0;
         assertNull(config.trouble(beat), "who has not joined may be wrong itself");
         beat.currentLiveset = 0b010;

@@ -163,7 +163,7 @@ class CommandForwardingTest {
         CommandPacket first = begin(3).get(0);
         sender.onAnswer(1, first.answer(new Ticket(8, 0), State.NEEDS_TICKET, ""));
         assertEquals(Status.UNKNOWN, answers.get(1L).status(), "the master has another life and knows nothing of it");
-        assertTrue(answers.get(1L).sentence().contains("h1 got the order and has restarted"));
+        assertTrue(answers.get(1L).sentence().contains("h1 received the command and has restarted"));
 
         sender.advance(SECOND, status(0, 2, 0b101, 0b101));
         assertEquals(Status.UNKNOWN, answers.get(2L).status(), "the master was lost");

@@ -213,8 +213,8 @@ public final class AgentStart {
             return RuleBranch.E8_LOST_MANIFEST_OF_AN_OLD_BOOT;
         }
         refusal = "The manifest of this host on the statefile has no valid slot, so it is unknown which VMs"
-                + " may run here; check the disk, and reboot this machine: then nothing of before runs,"
-                + " and a new manifest is written. " + OLD_KEY;
+                + " may run here; check the disk, and reboot this machine. That ends all its VMs, so the host can write a new manifest. "
+                + OLD_KEY;
         return RuleBranch.E8_REFUSED_MANIFEST_LOST;
     }
 
@@ -255,20 +255,20 @@ public final class AgentStart {
     private RuleBranch take(RecoveryView view) {
         Manifest last = former.manifest();
         if (settings.goesOn() && last.incarnation() != settings.incarnation()) {
-            refusal = "The manifest of this host on the statefile is not that of the agent whose incarnation"
-                    + " this one should resume; the watchdog resets the machine.";
+            refusal =
+                    "This agent cannot take over, because the statefile does not have the previous agent's manifest. The watchdog will reset the machine.";
             return null;
         }
         if (!settings.goesOn() && last.incarnation() >= settings.incarnation()) {
             refusal = "The statefile knows incarnation " + last.incarnation()
                     + " of this host, and this agent has " + settings.incarnation()
-                    + "; an incarnation is never used again, check the agent's state folder.";
+                    + "; an incarnation must never be used twice, so check this host's state directory.";
             return null;
         }
         boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());
         if (sameBoot && last.armed() && !settings.goesOn()) {
-            refusal = "The former agent of this host ended with the watchdog armed and the machine has not been reset"
-                    + " since; nobody may feed that watchdog now, so let it reset the machine, or reboot it.";
+            refusal =
+                    "The former agent of this host ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.";
             return RuleBranch.E8_REFUSED_DIED_ARMED;
         }
         Manifest remembered = settings.highWater().manifest();

@@ -104,7 +104,7 @@ final class ClaimNews {
                 other,
                 "VM " + record.name() + " runs on " + settings.name(other) + " and was also started on "
                         + settings.name(settings.self())
-                        + ", by no order of the pool; that second copy is stopped. Both"
+                        + " without the pool's permit; that second copy is stopped. Both"
                         + " may have written to its disks: check them, and switch off whatever starts VMs by itself."));
     }
 
@@ -137,12 +137,12 @@ final class ClaimNews {
             return;
         }
         claim.reported.missing = true;
-        actions.tell(new PoolNews.Missing(
-                claim.vm,
-                settings.self(),
-                "VM " + record.name() + " is gone from host " + settings.name(settings.self())
-                        + " and may run on a host that does not say so; it is not started again, so that it does not run"
-                        + " twice. Look for it; if it runs nowhere, shut it down through the pool and start it."));
+        actions.tell(
+                new PoolNews.Missing(
+                        claim.vm,
+                        settings.self(),
+                        "VM " + record.name() + " is gone from host " + settings.name(settings.self())
+                                + " and may be running on a host that has not reported its VMs; it is not restarted, because it could then run twice. Look for it; if it runs nowhere, shut it down through the pool and start it."));
     }
 
     void reportOutside(LocalClaim claim, VmRecord record, RecoveryActions actions) {

@@ -142,7 +142,7 @@ public final class RunningList {
         if (own.overflows() && !reportedFull) {
             reportedFull = true;
             actions.warn("More VMs run on this host than the statefile was formatted for (" + view.room(settings)
-                    + "), so not all of them are known to the pool; move the pool to a disk for more.");
+                    + "), so not all of them are known to the pool; move the pool to a larger statefile.");
         }
         watchSilence(view, actions);
         if (underWay) {
@@ -162,8 +162,8 @@ public final class RunningList {
         silence.remind(wake);
         if (isSilent() != wasSilent) {
             String what = wasSilent
-                    ? " tells again which VMs run."
-                    : " does not tell which VMs run; those go on, but none is started, stopped or restarted in place"
+                    ? " is responding again."
+                    : " is not responding. Its VMs keep running, but none is started, stopped or restarted in place"
                             + " there. Check its service.";
             actions.tell(new PoolNews.HypervisorSilent(
                     settings.self(), isSilent(), "The hypervisor of host " + settings.name(settings.self()) + what));

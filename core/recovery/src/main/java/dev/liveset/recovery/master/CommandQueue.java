@@ -185,7 +185,7 @@ public final class CommandQueue {
                     applied.poll().id(),
                     new CommandResult(
                             CommandResult.Status.UNKNOWN,
-                            "This host ceased to be master before the change was durable; look before asking again."));
+                            "This host ceased to be master before the change was stored. Check the pool before you repeat the command."));
         }
     }
 

@@ -73,7 +73,7 @@ final class MaintenanceCheck {
             return CommandResult.refused(Refusal.BREAKS_TARGET.of(
                     breach.sentence("Without " + name) + " Bring other hosts back first, or " + remedy(breach)
                             + (staying.isEmpty()
-                                    ? " To accept that for this maintenance only, add --anyway."
+                                    ? " To accept that for this once, begin the maintenance anyway."
                                     : advice + " These VMs cannot move: " + names + ".")));
         } else if (!staying.isEmpty()) {
             return CommandResult.refused(Refusal.CANNOT_DRAIN.of(name, names) + advice);

@@ -541,7 +541,7 @@ final class RestartPlanner {
                 "no host has room for it"
                         + (leftOver.missing() == 0
                                 ? ""
-                                : "; the nearest lacks " + leftOver.missing() + " MiB of memory");
+                                : "; the best candidate lacks " + leftOver.missing() + " MiB of memory");
         };
     }
 }

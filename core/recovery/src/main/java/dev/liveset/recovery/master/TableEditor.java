@@ -176,8 +176,8 @@ final class TableEditor {
         VmRecord known = table.find(vm.vm());
         int nameBytes = vm.name().getBytes(StandardCharsets.UTF_8).length;
         if (vm.name().isBlank() || nameBytes > VmSpec.MAX_NAME_BYTES) {
-            return "A VM's name has 1 to " + VmSpec.MAX_NAME_BYTES + " bytes; '" + vm.name() + "' has " + nameBytes
-                    + ".";
+            return "A VM's name must have 1 to " + VmSpec.MAX_NAME_BYTES + " bytes; '" + vm.name() + "' has "
+                    + nameBytes + ".";
         }
         if (vm.memoryMib() < 1 || vm.startDelayMillis() < 0) {
             return "VM " + vm.name() + " needs at least 1 MiB of memory and a start delay of 0 or more.";

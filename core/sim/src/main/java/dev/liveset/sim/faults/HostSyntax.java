@@ -46,8 +46,8 @@ final class HostSyntax {
 
     private static long bits(String bits, int hostCount) {
         if (bits.length() != hostCount || !bits.matches("[01]+")) {
-            throw new IllegalArgumentException(
-                    "'" + bits + "' is no set of hosts; bits are 0 and 1, one for each of the " + hostCount + " hosts");
+            throw new IllegalArgumentException("'" + bits
+                    + "' is not a set of hosts; bits are 0 and 1, one for each of the " + hostCount + " hosts");
         }
         long set = HostSet.EMPTY;
         for (int host = 0; host < hostCount; host++) {

@@ -87,8 +87,8 @@ public final class Timeline {
     private static void checkDegree(Verb verb, int number) {
         switch (verb) {
             case LOSE_ON_CARD, LOSE_SENT, LOSE_RECEIVED ->
-                require(number >= 0 && number <= 100, "a percentage is from 0 to 100");
-            case STORAGE_LATENCY, RANDOM_LATENCY -> require(number >= 0, "a latency is 0 or more milliseconds");
+                require(number >= 0 && number <= 100, "a percentage must be from 0 to 100");
+            case STORAGE_LATENCY, RANDOM_LATENCY -> require(number >= 0, "a latency must be 0 or more milliseconds");
             default -> {}
         }
     }
@@ -120,12 +120,12 @@ public final class Timeline {
     }
 
     private static int number(String word) {
-        require(word.matches("-?[0-9]{1,9}"), "'" + word + "' is no whole number");
+        require(word.matches("-?[0-9]{1,9}"), "'" + word + "' is not a whole number");
         return Integer.parseInt(word);
     }
 
     private static long nanos(String seconds) {
-        require(SECONDS.matcher(seconds).matches(), "'" + seconds + "' is no time in seconds, such as 20.5");
+        require(SECONDS.matcher(seconds).matches(), "'" + seconds + "' is not a time in seconds, such as 20.5");
         return Math.round(Double.parseDouble(seconds) * 1e9);
     }
 

@@ -261,11 +261,6 @@ public final class SimPool implements AutoCloseable {
         return births;
     }
 
-    /** Returns a codec for a host. The caller must close it. */
-    public PoolCodec codec(int host) {
-        return codec.forHost(host);
-    }
-
     /** Runs the simulation until this virtual time, or until a rule is violated. */
     public void runUntil(long timeNanos) {
         while (claims.violation() == null && queue.nextTime() <= timeNanos) {

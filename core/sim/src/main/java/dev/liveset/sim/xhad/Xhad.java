@@ -66,11 +66,6 @@ public final class Xhad {
         lock.propose();
     }
 
-    /** Releases the master lock. */
-    public void cancelMaster() {
-        lock.cancel();
-    }
-
     /** Adds to the weight, as an operator would. This takes effect at the next fault. */
     public void weigh(int added) {
         memory.weight = 1 + added;
@@ -79,11 +74,6 @@ public final class Xhad {
     /** Returns the hosts in its liveset, as xhad's liveset query would. */
     public long liveset() {
         return memory.current;
-    }
-
-    /** The hosts that it proposes to keep in the liveset. */
-    public long proposedLiveset() {
-        return memory.proposed;
     }
 
     /** The hosts that it hears. */

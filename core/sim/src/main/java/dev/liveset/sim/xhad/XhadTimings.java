@@ -38,7 +38,7 @@ public record XhadTimings(
 
     private static int seconds(long nanos) {
         if (nanos % 1_000_000_000L != 0) {
-            throw new IllegalArgumentException(nanos + " ns is no whole number of seconds");
+            throw new IllegalArgumentException(nanos + " ns is not a whole number of seconds");
         }
         return (int) (nanos / 1_000_000_000L);
     }

@@ -145,7 +145,8 @@ class StorageOutageTest {
                         30);
             }
             assertEquals(0, resets(pool));
-            assertTrue(pool.log().stream().anyMatch(line -> line.contains("lacks it for 24 s can be reset")));
+            assertTrue(pool.log().stream()
+                    .anyMatch(line -> line.contains("can be reset if it loses the statefile for 24 s")));
 
             pass(pool.play(fault + " h3 for 27"), 30);
             assertEquals(1, resets(pool));

@@ -7,6 +7,7 @@ import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Redirect;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Remedies;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.member.HostView;
@@ -98,7 +99,9 @@ final class HostVerbs {
                     ? call.done(name + " is already offline, and will not rejoin.")
                     : left(call, name, down, warnings.toString(), backend);
         } catch (CompletionException e) {
-            return call.refused(Replies.refusal(e).text()
+            String why = Replies.refusal(e).text();
+            return call.refused(why
+                    + Remedies.commandForHost(why, name)
                     + (redirect.isEmpty() && !stays(call.member.view().join(), host)
                             ? " For details, see 'liveset status'. To keep the host in the pool: "
                                     + ShellWords.command("host", "on", name)

@@ -176,7 +176,7 @@ public final class VmVerbs {
                             .map(present -> "already assigned to " + present.name()
                                     + ". If it is running there, migrate it: " + command("migrate", vm, call.last()))
                             .orElse(
-                                    isRefusedEverywhere(vm) && !call.request.has(Flag.ANYWAY)
+                                    vm.isUnfitEverywhere() && !call.request.has(Flag.ANYWAY)
                                             ? "set to run, but no host passes its start check. To see why: liveset doctor"
                                             : "starting. To see where: liveset vm list");
                     String state = vm.whyNotRunning()
@@ -188,12 +188,6 @@ public final class VmVerbs {
                     String remedy = Remedies.commandFor(result.sentence(), vm.name());
                     return call.worded(new CommandResult(result.status(), result.sentence() + remedy), state, "");
                 });
-    }
-
-    private static boolean isRefusedEverywhere(VmView vm) {
-        List<UUID> unfit = vm.unfitHosts().stream().map(HostView::id).toList();
-        return !unfit.isEmpty()
-                && vm.allowedHosts().stream().allMatch(host -> !host.isLive() || unfit.contains(host.id()));
     }
 
     Reply stop(Call call) {
@@ -294,7 +288,7 @@ public final class VmVerbs {
                     Duration left = limit.minusNanos(System.nanoTime() - begunNanos);
                     boolean goesOn = early.status() == CommandResult.Status.UNKNOWN
                             && early.reason() != Reason.NO_ROOM
-                            && !Remedies.isOfOutdatedData(early.sentence())
+                            && early.reason() != Reason.OUTDATED_DATA
                             && !left.isNegative();
                     return goesOn ? order.done(left) : CompletableFuture.completedFuture(early);
                 })

@@ -7,7 +7,6 @@ import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.TextTable;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.HostFailure;
 import dev.liveset.recovery.Claim;
@@ -15,6 +14,7 @@ import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.support.EventText;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -140,26 +140,11 @@ public final class PlainOutput implements HostOutput {
                                             : removed.verdict().code()),
                     0);
         } else if (event instanceof PoolEvent.Overcommitted alert) {
-            say(
-                    alert.raised()
-                            ? "overcommitted: the pool can tolerate "
-                                    + TextTable.count(alert.planExistsFor(), "host failure") + ", but its target is "
-                                    + alert.target()
-                            : "overcommitted no more",
-                    0);
+            say(alert.raised() ? "overcommitted: " + EventText.shortfall(alert) : "overcommitted no more", 0);
         } else if (event instanceof PoolEvent.RestartFailed failed) {
             say(name(table, failed.vm()) + " not started: " + failed.why(), 0);
-        } else if (event instanceof PoolEvent.SectionRolledBack older) {
-            say("warning: the statefile shows an older section of " + name(older.host()) + " than before", 0);
-        } else if (event instanceof PoolEvent.GlobalSectionRolledBack) {
-            say("warning: the statefile shows an older global section than before", 0);
-        } else if (event instanceof PoolEvent.SectionOverwritten over) {
-            say(
-                    "warning: the section of " + name(over.host()) + " on the statefile could not be read for "
-                            + over.unreadable().toSeconds() + " s and was overwritten",
-                    0);
-        } else if (event instanceof PoolEvent.Warning warning) {
-            warning(warning.sentence());
+        } else {
+            EventText.warning(event, this::name).ifPresent(this::warning);
         }
     }
 

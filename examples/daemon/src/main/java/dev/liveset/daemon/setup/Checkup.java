@@ -36,6 +36,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** Checks what a failover will need on this host. A check changes nothing. */
 public final class Checkup {
@@ -238,14 +239,15 @@ public final class Checkup {
             boolean mustMigrate = export.text()
                     .lines()
                     .noneMatch(line -> line.startsWith("host " + name + " ") && line.contains(" cold-moves=yes"));
+            Set<String> mayBeShutDown = export.text()
+                    .lines()
+                    .filter(line -> line.split(" name=", 2)[0].contains(" maintenance="))
+                    .map(line -> line.split(" ", 2)[0])
+                    .collect(Collectors.toSet());
             for (VmId vm : vms) {
-                boolean mayBeShutDown = export.text()
-                        .lines()
-                        .anyMatch(line ->
-                                line.startsWith(vm + " ") && line.split(" name=", 2)[0].contains(" maintenance="));
                 List<Finding> ofVm = new ArrayList<>();
                 Optional<LibvirtDomains.Domain> guest =
-                        LibvirtChecks.vm(libvirt, vm, mustMigrate && !mayBeShutDown, ofVm);
+                        LibvirtChecks.vm(libvirt, vm, mustMigrate && !mayBeShutDown.contains(vm.toString()), ofVm);
                 guest.ifPresent(guests::add);
                 String called = guest.map(LibvirtDomains.Domain::name).orElse(vm.toString());
                 ofVm.forEach(found -> findings.add(new Finding(

@@ -84,7 +84,7 @@ public final class ProblemText {
         };
     }
 
-    private static String command(VerdictCode cause, String advice) {
+    static String command(VerdictCode cause, String advice) {
         return switch (cause) {
             case RULE2_BROKEN -> advice.contains("majority") ? "liveset ha policy majority" : "";
             case AGENT_FAILED -> "journalctl -u liveset";

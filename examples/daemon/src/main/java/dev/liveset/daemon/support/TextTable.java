@@ -41,11 +41,6 @@ public final class TextTable {
         return text.toString();
     }
 
-    /** Like {@link #few}, but with "and" before the last name, for use within a sentence. */
-    public static String and(List<String> names) {
-        return Words.and(names);
-    }
-
     /** A number with its noun, such as "1 VM" or "12 VMs". */
     public static String count(long number, String noun) {
         return Words.count(number, noun);

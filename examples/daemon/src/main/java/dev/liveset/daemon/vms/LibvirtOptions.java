@@ -6,7 +6,6 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.VmId;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.xen.XenWatch;
-import dev.liveset.io.Finding;
 import dev.liveset.io.XenHost;
 import dev.liveset.io.libvirt.LibvirtChecks;
 import dev.liveset.io.libvirt.LibvirtDomains;
@@ -135,9 +134,8 @@ public final class LibvirtOptions {
     /** Returns the problems that libvirt itself cannot see. */
     public List<Problem> problems() {
         List<Problem> found = new ArrayList<>(xen == null ? List.of() : xen.problems());
-        for (Finding share : hypervisor == null ? List.<Finding>of() : hypervisor.hangingShares()) {
-            found.add(Problem.of(
-                    "hanging-share-" + Integer.toHexString(share.what().hashCode()), "", share.what(), share.fix()));
+        if (hypervisor != null) {
+            found.addAll(hypervisor.hangingShares());
         }
         return found;
     }

@@ -60,10 +60,6 @@ final class LabFiles {
         return pool;
     }
 
-    Path directory() {
-        return directory;
-    }
-
     Path poolFile() {
         return directory.resolve("pool.properties");
     }

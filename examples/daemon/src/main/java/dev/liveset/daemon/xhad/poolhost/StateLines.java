@@ -8,6 +8,7 @@ import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.daemon.xhad.XhadConf;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.runtime.PoolListener;
+import dev.liveset.runtime.support.EventText;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -50,17 +51,8 @@ final class StateLines implements PoolListener {
         } else if (event instanceof PoolEvent.HostRemoved removed) {
             System.err.println("Host index " + removed.verdict().host() + " left the liveset: "
                     + removed.verdict().words() + ".");
-        } else if (event instanceof PoolEvent.SectionRolledBack older) {
-            System.err.println("The statefile shows an older section of host index " + older.host()
-                    + " than before; it is ignored.");
-        } else if (event instanceof PoolEvent.GlobalSectionRolledBack older) {
-            System.err.println("The statefile shows an older global section (write " + older.sequence()
-                    + ") than before (write " + older.newest() + ").");
-        } else if (event instanceof PoolEvent.SectionOverwritten over) {
-            System.err.println("The section of host index " + over.host() + " on the statefile could not be read for "
-                    + over.unreadable().toSeconds() + " s and was overwritten.");
-        } else if (event instanceof PoolEvent.Warning warning) {
-            System.err.println(warning.sentence());
+        } else {
+            EventText.warning(event, host -> "host index " + host).ifPresent(System.err::println);
         }
     }
 

@@ -77,7 +77,7 @@ final class LibvirtLink {
         }
         if (connection == 0) {
             throw LibvirtException.notAsked(
-                    opening ? "libvirtd at " + uri + " takes connections but does not answer" : refusal);
+                    opening ? "libvirtd at " + uri + " accepts connections but does not answer" : refusal);
         }
         return connection;
     }

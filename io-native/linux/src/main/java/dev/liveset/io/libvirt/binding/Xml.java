@@ -90,7 +90,7 @@ public final class Xml {
             Xml root = read(parsed, text, tags);
             return root.rebuilt(prolog + root.startTag, root.children, root.end + text.substring(tags.end()));
         } catch (SAXException e) {
-            throw new IOException(what + " is not whole XML: " + e.getMessage(), e);
+            throw new IOException(what + " is not well-formed XML: " + e.getMessage(), e);
         } catch (ParserConfigurationException e) {
             throw new IllegalStateException("this Java has no XML parser", e);
         }

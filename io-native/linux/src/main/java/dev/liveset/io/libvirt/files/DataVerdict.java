@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt.files;
 
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.io.libvirt.StartProblem;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
@@ -220,7 +221,7 @@ public final class DataVerdict {
     /** Throws unless the data is sound. */
     public void enforce() throws StartRefusal {
         if (!isSound()) {
-            throw new StartRefusal(doubts.get(0).subject.summary, "Repair that, or start the VM anyway", details());
+            throw new StartRefusal(Refusal.OUTDATED_DATA.of(doubts.get(0).subject.summary), details());
         }
     }
 }

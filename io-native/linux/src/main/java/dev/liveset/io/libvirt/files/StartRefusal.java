@@ -10,6 +10,10 @@ public final class StartRefusal extends IOException {
     private static final long serialVersionUID = 1L;
 
     public StartRefusal(String summary, String remedy, String details) {
-        super(summary + ". " + remedy + ". Details: " + details);
+        this(summary + ". " + remedy, details);
+    }
+
+    StartRefusal(String summaryAndRemedy, String details) {
+        super(summaryAndRemedy + ". Details: " + details);
     }
 }

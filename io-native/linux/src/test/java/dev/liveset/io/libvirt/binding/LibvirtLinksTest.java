@@ -60,7 +60,7 @@ class LibvirtLinksTest {
             try (LibvirtLinks link = link()) {
                 for (int i = 0; i < 9; i++) {
                     String why = refusal(link).getMessage();
-                    assertTrue(why.endsWith("takes connections but does not answer"), why);
+                    assertTrue(why.endsWith("accepts connections but does not answer"), why);
                 }
                 assertEquals(4, connecting(), "one attempt for each connection");
             }

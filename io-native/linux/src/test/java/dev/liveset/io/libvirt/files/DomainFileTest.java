@@ -59,7 +59,7 @@ class DomainFileTest {
     @Test
     void shouldRefuseWhatIsNotThisVmsDefinition() throws IOException {
         String start = "the VM's definition " + file() + " ";
-        assertEquals(start + "is no <domain> but a <network>", refusal("<network/>"));
+        assertEquals(start + "is not a <domain> but a <network>", refusal("<network/>"));
         assertEquals(start + "has no <uuid>; it must be " + VM, refusal("<domain><name>web</name></domain>"));
         assertEquals(
                 start + "has the <uuid> " + new VmId(0, 1) + "; it must be " + VM,
@@ -70,9 +70,9 @@ class DomainFileTest {
     void shouldRefuseWhatIsNotWhole() throws IOException {
         String start = "the VM's definition " + file() + " ";
         String cut = refusal("<domain><uuid>" + VM + "</uuid>");
-        assertTrue(cut.startsWith(start + "is not whole XML: "), cut);
-        assertTrue(refusal("").startsWith(start + "is not whole XML: "));
-        assertEquals(start + "cannot be read: it is no text in UTF-8", refusal(new byte[] {'<', (byte) 0xff}));
+        assertTrue(cut.startsWith(start + "is not well-formed XML: "), cut);
+        assertTrue(refusal("").startsWith(start + "is not well-formed XML: "));
+        assertEquals(start + "cannot be read: it is not UTF-8 text", refusal(new byte[] {'<', (byte) 0xff}));
         assertEquals(start + "cannot be read: it is larger than 1 MiB", refusal(new byte[(1 << 20) + 1]));
     }
 

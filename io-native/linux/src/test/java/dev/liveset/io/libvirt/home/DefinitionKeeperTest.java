@@ -507,7 +507,7 @@ class DefinitionKeeperTest {
     void shouldRefuseADamagedRecordAtAStartAndRenewItWhileTheVmRuns() throws Exception {
         start(disk("vda", "base"));
         Files.writeString(record, "<liveset-run");
-        assertTrue(beta.refusal().contains("is not whole XML"), beta::refusal);
+        assertTrue(beta.refusal().contains("is not well-formed XML"), beta::refusal);
         alpha.keeper.follow();
         assertEquals(List.of("vda=base"), beta.disks());
     }

@@ -1,0 +1,42 @@
+package dev.liveset.daemon.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.fencing.VerdictCode;
+import dev.liveset.member.HostFailure;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.sim.TestPool;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The command for these problems depends on words in the library's advice. */
+class ProblemTextTest {
+    private static String toDo(TestPool pool, Problem.Code code) {
+        PoolView view = pool.await(pool.member("h1").view());
+        return view.problems().stream()
+                .filter(problem -> problem.code() == code)
+                .map(problem -> ProblemText.toDo(problem, view))
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void shouldOfferToRebalanceAMisplacedVm() {
+        try (TestPool pool = TestPool.of(2)) {
+            UUID vm = pool.startVm("db", "h1");
+            pool.await(pool.member("h1").operations().setVm(vm, Map.of("prefer", "h2")))
+                    .orThrow();
+
+            assertEquals("Rebalance the pool: liveset rebalance", toDo(pool, Problem.Code.VM_MISPLACED));
+        }
+    }
+
+    @Test
+    void shouldOfferTheMajorityPolicyAfterALossOfTheStorageAndAHost() {
+        HostFailure failure = new HostFailure("h2", VerdictCode.RULE2_BROKEN, 0, "");
+
+        assertEquals("liveset ha policy majority", ProblemText.command(failure.code(), failure.advice()));
+    }
+}
