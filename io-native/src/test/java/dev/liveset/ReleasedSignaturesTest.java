@@ -12,7 +12,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedSignaturesTest {
     /** Each list holds the lines that the earlier lists lack. */
     @ParameterizedTest
-    @ValueSource(strings = {"api-0.1.0.txt", "api-0.2.0.txt", "api-0.3.0.txt", "api-0.4.0.txt", "api-0.5.0.txt"})
+    @ValueSource(
+            strings = {
+                "api-0.1.0.txt",
+                "api-0.2.0.txt",
+                "api-0.3.0.txt",
+                "api-0.4.0.txt",
+                "api-0.5.0.txt",
+                "api-0.6.0.txt"
+            })
     void shouldKeepEveryReleasedSignature(String release) throws Exception {
         assertEquals(List.of(), ReleasedSignatures.missing(LivesetException.class, release));
     }
