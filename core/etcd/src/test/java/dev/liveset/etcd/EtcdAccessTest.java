@@ -44,7 +44,7 @@ class EtcdAccessTest {
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
         Map<String, String> mistakes = Map.of(
                 "",
-                "no endpoint",
+                "not an endpoint",
                 "ftp://10.0.0.1",
                 "not an endpoint",
                 "10.0.0.1:70000",
