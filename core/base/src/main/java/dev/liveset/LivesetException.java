@@ -32,7 +32,7 @@ public final class LivesetException extends RuntimeException {
          * configuration.
          */
         GENERATION_UUID_MISMATCH(
-                "The statefile belongs to another generation of the pool; use this pool's own statefile."),
+                "The statefile belongs to another generation of the pool (it was formatted for a different setup); use this pool's own statefile."),
         /**
          * The statefile says that HA is not enabled or has been ended: its {@link PoolState} is {@code NONE} or
          * {@code INVALID}.
@@ -50,7 +50,7 @@ public final class LivesetException extends RuntimeException {
                 "The host could not join the existing liveset; check that it reaches every online host over the network."),
         /** The host cannot form a liveset, because missing hosts might still be running without the statefile. */
         BOOT_BLOCKED_BY_EXCLUDED(
-                "Missing hosts may still run without the statefile; start one of them, or make sure that"
+                "Missing hosts may still run without the statefile, so this host cannot safely start the pool; start one of them, or make sure that"
                         + " they are off and confirm that on this host."),
         /** A local problem prevents the start, such as a second agent or a lost state directory. */
         INVALID_LOCALHOST_STATE("This host's own state does not allow a start."),

@@ -255,7 +255,7 @@ public final class PoolConfig {
     @Internal
     public PoolConfig withSlots(List<HostConfig> slots) {
         if (mode == Mode.INTEROP && !slots.equals(byId(slots))) {
-            throw invalid("The hosts of a pool that may include xhad must be sorted by id.");
+            throw invalid("The hosts of a pool that may include XenServer's daemon (xhad) must be sorted by id.");
         }
         return new PoolConfig(name, generation, slots, timings, mode, policy, edition);
     }

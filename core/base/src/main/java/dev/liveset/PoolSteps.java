@@ -122,13 +122,13 @@ public final class PoolSteps {
             return "A pool that includes XenServer's daemon cannot be changed while it runs.";
         }
         if (!now.generation().equals(next.generation())) {
-            return "A pool's generation can be changed only while none of its hosts is running.";
+            return "A pool's generation (the id that ties it to its statefile) can be changed only while none of its hosts is running.";
         }
         if (!keepsLeases(now, next)) {
-            return "The hosts would follow different rules for survival. Change the policy in steps, and likewise the timings or hosts of a pool with the majority policy.";
+            return "During this change, the hosts could disagree on which of them survive a failure. Change the policy in steps (PoolSteps.between). Under the majority policy, change the timings and hosts that way too.";
         }
         if (!keepsDisk(now, next)) {
-            return "The hosts would not see each other's writes. Move the statefile in steps, and add no host meanwhile.";
+            return "During this change, the hosts would not see each other's writes. Move the statefile in steps, and add no host meanwhile.";
         }
         String hosts = hosts(now, next, out);
         return hosts == null ? timings(now, next) : hosts;
@@ -269,7 +269,7 @@ public final class PoolSteps {
     /** Refuses the step unless the hosts on each configuration wait long enough for the timings of the other one. */
     private static String timings(PoolConfig now, PoolConfig next) {
         if (!waitsFor(now, next.timings()) || !waitsFor(next, now.timings())) {
-            return "Hosts would not wait long enough for each other; change the timings in steps.";
+            return "Hosts with the old and the new timings would not wait long enough for each other; change the timings in steps.";
         }
         if (next.edition().others() == null) {
             return null;
@@ -309,8 +309,8 @@ public final class PoolSteps {
         if (first > 0xFFFF_FFFFL) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "No id sorts after that of host " + last
-                            + "; let the new host take the place of one that has left.");
+                    "The new host needs a higher id than host " + last
+                            + ", but none is left; let it replace a host that has left the pool.");
         }
         return new HostId(
                 String.format(Locale.ROOT, "%08x", first) + random.value().substring(8));

@@ -72,8 +72,8 @@ class MeasuredTimesTest {
         MeasuredTimes few = parse("statefile-latency 5 999", "pause 1 1000", "watchdog-lateness 10 1");
         assertEquals(
                 List.of(
-                        "statefile-latency was measured 999 times, but 1000 are needed to rely on the longest",
-                        "heartbeat-lateness was measured 0 times, but 1000 are needed to rely on the longest"),
+                        "statefile-latency was measured 999 times, but 1000 measurements are needed for a reliable maximum",
+                        "heartbeat-lateness was measured 0 times, but 1000 measurements are needed for a reliable maximum"),
                 few.missing());
     }
 

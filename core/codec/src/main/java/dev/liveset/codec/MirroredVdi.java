@@ -79,7 +79,7 @@ public final class MirroredVdi implements StatefileVdi {
         findGeometry();
         long there = geometry.offsetIn(mirrorGeometry, offset, length);
         if (there < 0) {
-            throw new IOException("the disk that the pool is leaving has no room for so many VMs");
+            throw new IOException("the statefile is being moved, and its old disk has no room for so many VMs");
         }
         return there;
     }

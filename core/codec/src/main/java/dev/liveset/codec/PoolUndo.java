@@ -57,7 +57,7 @@ public final class PoolUndo {
         PoolConfig last = found.newest(HostSet.EMPTY);
         long number = last.edition().number();
         if (number == 0) {
-            throw refused("The pool has the configuration for which it was formatted; there is no change to undo.");
+            throw refused("The pool still has its original configuration; there is no change to undo.");
         }
         PoolConfig before = null;
         long highest = number;
@@ -73,7 +73,8 @@ public final class PoolUndo {
             }
         }
         if (holders == HostSet.EMPTY) {
-            throw refused("The last change has already been undone, or the pool has left this disk; start the hosts.");
+            throw refused(
+                    "The last change has already been undone, or the statefile has moved to another disk; start the hosts.");
         }
         Edition atRest = new Edition(0, 0, 0, null, false, last.edition().statefile(), null);
         PoolConfig restored = (before == null ? reconstruct(last, given) : before).withEdition(atRest);
@@ -85,23 +86,22 @@ public final class PoolUndo {
         if (PoolSteps.between(last, restored).isEmpty()) {
             throw refused(
                     isReconstructed
-                            ? "The disk does not record the configuration before the last change, and the pool file does"
-                                    + " not differ from the present one; write the addresses, timings and policy that the"
-                                    + " pool is to return to into that file."
-                            : "The last change only moved the statefile. That cannot be undone here, because the former disk"
-                                    + " is out of date; start the hosts, and move it back.");
+                            ? "The disk does not record the configuration before the last change, and the pool file has only the current one; write the addresses, timings and policy that you want to restore into that file."
+                            : "The pool's last configuration change moved the statefile to another disk. That cannot be undone while the pool is stopped, because the old disk is out of date; start the hosts, and then move the statefile back.");
         }
         long reused = last.slotsWithOtherIds(restored) & restored.countedHosts();
         if (reused != HostSet.EMPTY) {
             throw refused(
-                    "The slot of host " + restored.host(HostSet.lowest(reused)).name()
+                    "The statefile data of the removed host "
+                            + restored.host(HostSet.lowest(reused)).name()
                             + " was erased for another host, so the change cannot be undone; start the pool, and add the host again.");
         }
         long dropped = holders & last.countedHosts() & ~restored.countedHosts();
         if (dropped != HostSet.EMPTY) {
             String name = last.host(HostSet.lowest(dropped)).name();
-            throw refused("Host " + name
-                    + " has run since it was added, and may have VMs; start the pool, and remove it then.");
+            throw refused(
+                    "Host " + name
+                            + " has run since it was added, and may have VMs, so adding it cannot be undone; start the pool, and then remove the host.");
         }
         if (isReconstructed && PoolAddresses.problem(restored) != null) {
             throw refused(PoolAddresses.problem(restored) + " Correct that in the pool file.");

@@ -43,7 +43,8 @@ final class SlotOwners {
                 && codec.self < held.hostCount()
                 && codec.ids.generation.isSame(held.generation().value())
                 && !codec.ids.host(codec.self).isSame(held.idOf(codec.self).value())) {
-            throw new IOException("this host was removed from the pool, and another host has its slot");
+            throw new IOException(
+                    "this host was removed from the pool, and another host now uses its space on the statefile");
         }
     }
 

@@ -131,7 +131,7 @@ public final class StatefileCodec implements AutoCloseable {
         if (recorded == null) {
             throw new LivesetException(
                     Code.INVALID_STATEFILE,
-                    "The disk records no pool that these keys can verify. Check the disk and the keys. If the pool is"
+                    "The disk records no pool configuration that is signed with one of the given keys. Check the disk and the keys. If the pool is"
                             + " configured in a file, give its configuration too.");
         }
         return open(disk, recorded, keys);

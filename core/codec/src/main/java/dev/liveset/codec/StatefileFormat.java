@@ -235,7 +235,8 @@ public final class StatefileFormat {
      */
     public static void setExcluded(StatefileVdi vdi, PoolConfig pool, int host) throws IOException {
         if (pool.mode() != PoolConfig.Mode.INTEROP) {
-            throw new IllegalArgumentException("in a strict pool, only a host itself sets its excluded flag");
+            throw new IllegalArgumentException(
+                    "a host can be marked as excluded from outside only in a pool that includes XenServer's daemon");
         }
         inspect(vdi, pool, PoolKeys.none());
         try (CheckedMemory page = CheckedMemory.allocate(SECTION);
@@ -264,8 +265,8 @@ public final class StatefileFormat {
             boolean isDamaged = status == SectionStatus.CORRUPT || status == SectionStatus.UNTRUSTED;
             if (status != SectionStatus.VALID && !(isDamaged && canBeRepaired(vdi, pool, keys))) {
                 throw isEmpty
-                        ? invalid("The statefile is empty: it was never formatted; give this host the disk of its pool,"
-                                + " and format one only for a pool that has never run.")
+                        ? invalid(
+                                "The statefile is empty: it was never formatted; check that this host uses the right disk. Format a disk only for a pool that has never run.")
                         : refused(status);
             }
             if (codec.ids.strict) {
@@ -275,9 +276,9 @@ public final class StatefileFormat {
                 }
                 Geometry geometry = codec.area
                         .decode(page, 0)
-                        .orElseThrow(() -> invalid(
-                                "The statefile has no extension area of this pool; check that this host and the pool's"
-                                        + " others have the same disk and configuration."));
+                        .orElseThrow(
+                                () -> invalid(
+                                        "The statefile has no extension area (the part that records VMs) for this pool; check that all hosts use the same disk and configuration."));
                 requireSize(vdi, geometry.statefileBytes());
             }
         } catch (IOException e) {
@@ -333,12 +334,11 @@ public final class StatefileFormat {
             case WRONG_GENERATION ->
                 new LivesetException(
                         Code.GENERATION_UUID_MISMATCH,
-                        "The statefile belongs to another generation of the pool, or to another pool; give this"
-                                + " host the disk and the configuration that the pool's other hosts have.");
+                        "The statefile belongs to another generation of the pool (an earlier or later setup), or to another pool; give this host the same disk and configuration as the other hosts.");
             case WRONG_VERSION, UNTRUSTED -> invalid(status.sentence());
             default ->
-                invalid("The statefile is corrupted, or is not the pool's; check that this host has the disk of"
-                        + " the pool's other hosts, and disable HA on all of them before you replace it.");
+                invalid(
+                        "The statefile is corrupted, or is not the pool's; check that this host uses the same disk as the other hosts. If you must replace the statefile, first disable HA on all hosts.");
         };
     }
 

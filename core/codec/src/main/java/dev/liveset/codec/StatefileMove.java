@@ -201,9 +201,9 @@ public final class StatefileMove {
      */
     public static void requireRoom(int present, int wanted) {
         if (wanted < present || wanted > Geometry.MAX_VMS) {
-            throw refused(
-                    "The pool has room for " + present + " VMs, and a move cannot reduce that; give a number from "
-                            + present + " to " + Geometry.MAX_VMS + ".");
+            throw refused("The pool has room for " + present
+                    + " VMs, and moving the statefile cannot reduce that; give a number from " + present + " to "
+                    + Geometry.MAX_VMS + ".");
         }
     }
 

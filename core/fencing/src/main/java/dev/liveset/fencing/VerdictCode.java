@@ -15,12 +15,12 @@ public enum VerdictCode {
     STATEFILE_LOST(
             "this host lost the statefile while another host still has it",
             "PROTOCOL.md 5, step 3: survival rules 1 and 2",
-            "a working path to the statefile within T2"),
+            "regaining access to the statefile within the statefile timeout"),
     /** The host fenced itself because it was cut off from the network partition that survived. */
     NETWORK_LOST(
             "this host was cut off from the hosts that go on, although it reaches the statefile",
             "PROTOCOL.md 5, step 3: survival rules 1 and 2",
-            "a network path to the surviving hosts within T1, or a higher weight"),
+            "a network path to the surviving hosts within the heartbeat timeout, or a higher weight (priority in a network split)"),
     /** The host fenced itself because it lost both the network and the statefile. */
     BOTH_LOST(
             "this host lost the network and the statefile",
@@ -30,24 +30,24 @@ public enum VerdictCode {
     RULE2_BROKEN(
             "no host that this one hears has the statefile, and another host is missing",
             "PROTOCOL.md 5, step 3: survival rule 2",
-            "the statefile back on one host, or the lost host heard or excluded"),
+            "one host regaining the statefile, or the missing host responding or having left the pool cleanly"),
     /** The host fenced itself because a surviving host asked it to. */
     FENCE_REQUESTED(
             "a surviving host asked this host to fence itself",
             "PROTOCOL.md 2: fence_request",
-            "surviving the round that the sender survived"),
+            "being on the surviving side when the hosts decided who stays in the pool"),
     /** The host fenced itself because it missed a deadline while the hosts were agreeing on who survives a failure. */
     FAULT_HANDLING_STUCK(
             "fault handling could not come to a verdict in time",
             "PROTOCOL.md 3: limits of the rendezvous",
-            "packets and sections of all visible hosts within the limits"),
+            "heartbeats and statefile writes of all reachable hosts arriving in time"),
     /**
      * The host fenced itself because it could not send heartbeats or write the statefile in time to feed its watchdog.
      */
     WATCHDOG_STARVED(
             "a duty of this host fell silent for longer than its watchdog timeout",
             "PROTOCOL.md 3: dead-man switch",
-            "the named duty done within its limit"),
+            "the stalled task finishing before the watchdog timeout"),
     /** The host fenced itself because its clock showed that it had been paused for longer than its watchdog timeout. */
     TIME_JUMPED(
             "this host stood still for longer than its watchdog timeout",
@@ -74,13 +74,13 @@ public enum VerdictCode {
     /** The host fenced itself because of a bug in its agent. */
     AGENT_FAILED(
             "the agent of this host failed by an error of its own",
-            "ARCHITECTURE.md: a step that does not end well feeds nothing",
+            "ARCHITECTURE.md: after an internal error the watchdog is not fed",
             "nothing on this host; report it"),
     /** The host was removed from the liveset because it had been silent for its whole watchdog timeout. */
     HOST_REMOVED(
             "the host showed no sign of life for its whole watchdog timeout",
             "PROTOCOL.md 3: silence rule",
-            "one packet or section of the host within its watchdog timeout"),
+            "one heartbeat or statefile write from the host within its watchdog timeout"),
     /** The host was removed from the liveset because it had rebooted, which proves that its previous run is over. */
     HOST_RESTARTED(
             "the host restarted before it was removed",
@@ -90,7 +90,7 @@ public enum VerdictCode {
     HOST_POWERED_OFF(
             "the host did not survive the round of fault handling, and was seen without power",
             "PROTOCOL.md 3: a newer boot ends the wait",
-            "the host in both domains of the surviving hosts; without a power fencer it would have"
+            "the surviving hosts seeing it on both the network and the statefile; without a power fencer it would have"
                     + " been removed later"),
     /**
      * The host must leave the liveset. A surviving host has made that decision and is asking the host to fence itself.
@@ -98,12 +98,12 @@ public enum VerdictCode {
     EVICTED(
             "the host did not survive the round of fault handling; it is asked to fence itself",
             "PROTOCOL.md 5, step 4: fence_request",
-            "the host in both domains of the surviving hosts"),
+            "the surviving hosts seeing it on both the network and the statefile"),
     /** The agent failed to start or was not allowed to continue. The evidence contains the error code. */
     START_REFUSED(
             "the agent of this host did not start, or stopped",
             "TROUBLESHOOTING.md: start failures",
-            "what the sentence in the evidence asks for"),
+            "following the advice in the error message"),
     /** The host left the pool cleanly. */
     LEFT("this host left the pool cleanly", "PROTOCOL.md 6: leaving", "nobody having asked for it"),
     /** The host's agent started. */
@@ -115,12 +115,12 @@ public enum VerdictCode {
     NO_LAST_WORDS(
             "the former life of this host ended without a word: a loss of power, a crash, or its watchdog",
             "PROTOCOL.md 3: dead-man switch",
-            "see what the other hosts tell of this host"),
+            "unknown; check what the other hosts logged about this host"),
     /** A different host became master, or the pool lost its master. */
     MASTER_CHANGED(
             "the holder of the master lock changed",
             "PROTOCOL.md 5: master lock",
-            "the former master staying in the liveset and keeping its request"),
+            "the former master staying in the liveset and not giving up the role"),
     /** The master assigned a VM to another host because the VM's host had left the liveset. */
     VM_RESTARTED(
             "a VM of this host is started on another host",

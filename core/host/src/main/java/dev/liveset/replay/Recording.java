@@ -120,7 +120,7 @@ public final class Recording {
         }
         ByteBuffer first = Blocks.read(file);
         if (first == null) {
-            throw invalid(path + " ends before its first step; the machine was reset before it was on the disk.");
+            throw invalid(path + " ends before its first step; the machine was reset before the recording was saved.");
         }
         try {
             ByteBuffer head = first.slice(Integer.BYTES, first.getInt(0));
@@ -269,7 +269,7 @@ public final class Recording {
 
     private static LivesetException otherRelease(Path path, String release) {
         String here = Opening.thisRelease();
-        return invalid(path + " was written by " + release + " and holds data that is unknown to this one"
+        return invalid(path + " was written by " + release + " and holds data that is unknown to this release"
                 + (here.isEmpty() ? "" : " (" + here + ")") + "; replay it with the release that wrote it.");
     }
 

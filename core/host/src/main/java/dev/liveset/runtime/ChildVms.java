@@ -107,7 +107,8 @@ final class ChildVms {
             files.replace(FILE, new byte[0]);
         } catch (IOException e) {
             warnings.accept(
-                    files.path(FILE) + " cannot be written, so this host's next agent arms its watchdog again.");
+                    files.path(FILE)
+                            + " cannot be written, so after a restart Liveset will rely on this host's watchdog again, although it cannot stop every VM.");
         }
     }
 }

@@ -154,7 +154,7 @@ final class EffectRunner implements Effect.Taker {
     /** Ends the agent if a successor will follow. */
     private void makeWay() {
         if (hostContext.machine().askForSuccessor()) {
-            log.error("The agent is replaced after an error. Its VMs keep running.", failure);
+            log.error("Liveset restarts on this host after an error. The VMs keep running.", failure);
             futures.end(new HostEnd.Stopped(
                     LivesetException.Code.INVALID_LOCALHOST_STATE, "The agent has failed: " + failure));
             ended = true;

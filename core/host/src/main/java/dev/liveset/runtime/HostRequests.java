@@ -153,7 +153,7 @@ final class HostRequests {
     CommandResult checkForNextProcess() {
         return unless(
                 changes == null
-                        ? "In a pool that includes XenServer's daemon, no process can take over from another."
+                        ? "In a pool that includes XenServer's daemon, a new Liveset process cannot take over from a running one."
                         : changes.checkForNextProcess());
     }
 

@@ -1060,7 +1060,7 @@ public final class LivesetHost implements AutoCloseable {
             Objects.requireNonNull(stateDirectory, "stateDirectory");
             if (nextPool != null && resumeDirectory == null) {
                 throw new IllegalStateException(
-                        "a host that takes part in changes of its pool must be able to resume its incarnation");
+                        "to follow changes of the pool's configuration, a host needs a directory in which it saves the state to resume from");
             }
             HostSpec spec = spec();
             return new LivesetHost(new HostParts(spec, new RealMachine(spec), pool.indexOf(self)));

@@ -144,7 +144,7 @@ public final class PoolOrders {
                 : new CommandResult(
                         release.status(),
                         release.sentence().replace(Refusal.IN_EFFECT, "")
-                                + " A VM is not released while it starts or moves, or if its host runs an older release. Try again, or stop it first.");
+                                + " The pool cannot stop managing a VM while it starts or migrates, or if its host runs an older release. Try again, or stop it first.");
     }
 
     /** The host has let go of the VM by now, so a failed removal does not mean that nothing has changed. */

@@ -38,8 +38,8 @@ public final class Successor {
         try {
             return build.apply(next);
         } catch (RuntimeException e) {
-            log.accept("This host cannot be built with configuration "
-                    + next.edition().number() + " of the pool, and keeps configuration "
+            log.accept("This host cannot apply version "
+                    + next.edition().number() + " of the pool's configuration, and keeps version "
                     + former.edition().number() + ": " + Failures.reason(e));
             return build.apply(former);
         }

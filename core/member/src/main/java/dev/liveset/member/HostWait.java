@@ -165,8 +165,7 @@ final class HostWait {
                 ? Optional.empty()
                 : lack(
                         name + " is online, but these VMs are not back: " + names(away)
-                                + ". Check that no backup holds them, that the host takes VMs and has room for them,"
-                                + " and that the pool would still meet its target.",
+                                + ". Check that they are not being backed up, that the host accepts VMs and has room for them, and that the pool would still tolerate enough host failures.",
                         isBusy ? LONG : SHORT);
     }
 

@@ -118,8 +118,9 @@ public final class KeyChange {
             for (String host = behind(stage, hosts, reached); host != null; host = behind(stage, hosts, reached)) {
                 hosts.advance(host, stage);
                 if (hosts.stage(host) != stage) {
-                    throw refused("Host " + host
-                            + " is not running with the keys that it was given. Check how it is restarted.");
+                    throw refused(
+                            "Host " + host
+                                    + " is not running with the keys that it was given. Check that restarting Liveset there loads the new keys.");
                 }
                 reached.put(host, stage);
             }

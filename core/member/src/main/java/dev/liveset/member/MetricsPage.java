@@ -98,7 +98,7 @@ final class MetricsPage {
                 "liveset_vms",
                 "gauge",
                 "",
-                "VMs of the pool by state: runs (running), waits (down) or down (stopped).");
+                "VMs of the pool by state: 'runs' if running, 'waits' if it should run but does not, 'down' if stopped on purpose.");
         counts.forEach((state, count) -> out.sample("", count, "state", state));
     }
 
@@ -134,7 +134,7 @@ final class MetricsPage {
                 times.of(Kind.STATEFILE_LATENCY));
         histogram(
                 "liveset_heartbeat_lateness_seconds",
-                "How much later than its interval a heartbeat of another host came.",
+                "How late a heartbeat from another host arrived.",
                 times.of(Kind.HEARTBEAT_LATENESS));
         histogram(
                 "liveset_pause_seconds",

@@ -89,7 +89,10 @@ public final class LivesetMetrics implements MeterBinder, AutoCloseable {
         for (String state : List.of("runs", "waits", "down")) {
             own(
                     registry,
-                    known("vms", "VMs by state: runs (running), waits (down) or down (stopped).", status -> vms(state))
+                    known(
+                                    "vms",
+                                    "VMs by state: 'runs' if running, 'waits' if it should run but does not, 'down' if stopped on purpose.",
+                                    status -> vms(state))
                             .tag("state", state)
                             .register(registry));
         }

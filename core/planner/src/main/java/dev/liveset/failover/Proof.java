@@ -16,7 +16,7 @@ public enum Proof {
      * Quick capacity calculations cover some combinations of failed hosts, and the planner made a restart plan for each
      * remaining combination.
      */
-    PACKING_TEST_AND_SEARCH("the packing test, and a plan for every loss that it leaves open"),
+    PACKING_TEST_AND_SEARCH("a capacity calculation, and a restart plan for each failure that it does not cover"),
     /** The planner made a restart plan only for the pool as it is now, and did not consider further host failures. */
     NO_LOSS_PLANNED("a plan for the present");
 

@@ -25,7 +25,8 @@ final class Departure {
             "This host lost contact with the pool while HA was off, so only its agent stopped; its VMs keep running. Start the agent again.";
 
     static final String OVERDUE = Refusal.DISARM_OVERDUE.of();
-    static final String SUSPENDED = "The host is suspended. Its VMs keep running, and the next member takes them over.";
+    static final String SUSPENDED =
+            "The host is suspended. Its VMs keep running, and Liveset manages them again when it next starts here.";
     static final String UNSTOPPABLE = "The watchdog cannot be stopped, so the host stays in the pool. Check whether its"
             + " driver was loaded with nowayout.";
     static final String VM_ARRIVED =

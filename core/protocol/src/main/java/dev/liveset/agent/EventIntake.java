@@ -219,11 +219,13 @@ final class EventIntake implements Event.Taker {
         }
         RegionFailures.Decision decision = regions.onWritten(nowNanos, written.kind(), written.ok());
         if (decision == RegionFailures.Decision.FENCE && parts.arming.armed()) {
-            Evidence why = new Evidence("this host", "cannot write its manifest, and the pool is waiting for it");
+            Evidence why = new Evidence(
+                    "this host",
+                    "cannot write its list of VMs to the statefile, and the pool is waiting for that list");
             lifecycle.fence(nowNanos, VerdictCode.STATEFILE_LOST, why);
         } else if (decision != RegionFailures.Decision.WAIT && quorum.master() == parts.config.self()) {
             parts.link.warn(
-                    "This host gives up being the master, because it cannot write its regions of the statefile. Check the storage for errors and free space.");
+                    "This host gives up being the master, because it cannot write its VM records to the statefile. Check the storage for errors and free space.");
             long forNanos = parts.config.pool().timings().storageGraceNanos();
             commands.yieldMaster(nowNanos, new ChangeInput.YieldMaster(Effect.AnswerCommand.OWN_COMMAND, forNanos));
         }

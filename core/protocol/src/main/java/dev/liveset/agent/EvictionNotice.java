@@ -93,7 +93,8 @@ final class EvictionNotice {
                 continue;
             }
             if (evicts(snapshot.section[host], host)) {
-                return new Evidence(pool.host(host).name(), "no longer proposes this host in its section");
+                return new Evidence(
+                        pool.host(host).name(), "has written to the statefile that this host should leave the liveset");
             }
             if (isRival(snapshot.section[host], host)) {
                 return new Evidence(pool.host(host).name(), "runs a liveset without this host, which does not hear it");
@@ -125,7 +126,7 @@ final class EvictionNotice {
     private Evidence notice(RuleBranch decision, int host) {
         rules.hit(decision);
         if (decision == RuleBranch.FENCE_REQUEST_MEANT) {
-            return new Evidence(pool.host(host).name(), "asked for it and no longer proposes this host");
+            return new Evidence(pool.host(host).name(), "asked for it and no longer wants this host in the liveset");
         }
         if (decision == RuleBranch.REMOVED_AND_STILL_ALIVE) {
             return new Evidence(

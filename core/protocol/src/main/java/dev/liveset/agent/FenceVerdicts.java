@@ -95,10 +95,10 @@ final class FenceVerdicts {
             evidence.add(underlying);
         }
         if (code == VerdictCode.FENCE_REQUESTED && HostSet.contains(quorum.withoutStatefile(), self)) {
-            evidence.add(new Evidence(
-                    "this host",
-                    "was running without the statefile, which it needs to be master, to let another host become master"
-                            + " or join, and to start, stop or move a VM"));
+            evidence.add(
+                    new Evidence(
+                            "this host",
+                            "was running without the statefile, so it could not be master, let another host become master or join, or start, stop or move a VM"));
         }
         addDomains(evidence);
         for (int host = 0; host < pool.hostCount(); host++) {
@@ -200,7 +200,7 @@ final class FenceVerdicts {
                             + (outside == 0
                                     ? unheard
                                     : "either " + unheard + ", or one of the hosts " + bits(outside)
-                                            + " outside the liveset might form the pool alone, because it was not excluded, was joining, or a write of this host from less than ten minutes ago might still hide its exclusion"));
+                                            + " outside the liveset might form the pool alone. That host was joining, or was not marked as excluded on the statefile, or a delayed write that this host sent in the last ten minutes could erase that mark"));
         }
         if (quorum.online() && !quorum.statefileAccess()) {
             return new Evidence(

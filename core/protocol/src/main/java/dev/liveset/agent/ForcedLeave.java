@@ -23,7 +23,7 @@ final class ForcedLeave {
         EXCLUDED(
                 RuleBranch.LEAVES_EXCLUDED,
                 Code.EXCLUDED_SET_WHILE_RUNNING,
-                "This host was excluded while it ran, so it stopped; start it again if it is to take part.",
+                "This host was excluded while it ran (the statefile marks it as out of the pool), so it stopped; start it again if it should rejoin.",
                 "This host was excluded on the statefile while it runs, but protected VMs run on it;"
                         + " it stops once they are moved or shut down.");
 

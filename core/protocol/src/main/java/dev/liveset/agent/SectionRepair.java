@@ -53,7 +53,7 @@ final class SectionRepair {
         for (long rest = quorum.leftUnreadable(); rest != 0; rest &= rest - 1) {
             warn(
                     HostSet.lowest(rest),
-                    "cannot be read, and is not overwritten because a host that was to do that has gone");
+                    "cannot be read, and is not overwritten because the host responsible for that repair has gone offline");
         }
     }
 

@@ -54,8 +54,9 @@ public final class SlotHandover {
             if (read.status[host] == SectionStatus.VALID
                     && (read.section[host].networkSigns & NetworkSigns.KNOWS_ANY_ID) == 0) {
                 String name = running.host(host).name();
-                return "Host " + name + " last ran an older release of Liveset, which cannot reuse the slot of a"
-                        + " removed host and needs a new host's id to sort last. Upgrade and start " + name + " first.";
+                return "Host " + name
+                        + " last ran an older release of Liveset, which can neither reuse a removed host's space on the statefile nor add a host whose id is not the highest. Upgrade and start "
+                        + name + " first.";
             }
         }
         return null;
@@ -72,7 +73,7 @@ public final class SlotHandover {
             return null;
         }
         if (status == null || status.master() < 0 || hasTable && !isOfMaster(status.table(), status.master(), read)) {
-            return "The slot of a removed host can be reused only when the pool has a working master; try again.";
+            return "A new host can reuse a removed host's space on the statefile only when the pool has a working master; try again.";
         }
         long active = slots & (status.liveset() | status.proposed() | status.sfdomain());
         if (active != HostSet.EMPTY) {
@@ -82,12 +83,13 @@ public final class SlotHandover {
         for (long rest = slots; rest != 0; rest &= rest - 1) {
             HostId removed = running.idOf(HostSet.lowest(rest));
             if (fates.get().mayOweCall(BootRecord.key(removed))) {
-                return "The scheduler has not finished with the VMs of the removed host " + removed + "; try again.";
+                return "A host cannot be added until your application's VM scheduler has handled the failover of the removed host "
+                        + removed + "; try again.";
             }
         }
         return VacantSlots.areCleared(status.table(), slots)
                 ? null
-                : "The master has not finished with the VMs of a removed host; try again.";
+                : "A host cannot be added until the master has cleared a removed host from its VM records; try again.";
     }
 
     /** An older table of the master may precede one that exists only in the removed host's region. */

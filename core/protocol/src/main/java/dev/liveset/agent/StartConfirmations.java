@@ -47,7 +47,7 @@ final class StartConfirmations {
         }
         String whyNot = parts.recovery.whyNotReady();
         if (!whyNot.isEmpty()) {
-            return CommandResult.refused("This host does not form the pool, so confirm it on another one. " + whyNot);
+            return CommandResult.refused("This host cannot start, so give the confirmation on another host. " + whyNot);
         }
         long members = HostSet.without(quorum.running(), host);
         if (members != 0) {

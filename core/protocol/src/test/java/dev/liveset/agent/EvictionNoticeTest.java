@@ -49,7 +49,9 @@ class EvictionNoticeTest {
         pool.run(2 * SECOND);
         Effect.SelfFence fence = pool.told(0, Effect.SelfFence.class).get(0);
         assertEquals(VerdictCode.FENCE_REQUESTED, fence.verdict().code());
-        assertTrue(fence.verdict().words().contains("host1 no longer proposes this host in its section"));
+        assertTrue(fence.verdict()
+                .words()
+                .contains("host1 has written to the statefile that this host should leave the liveset"));
         assertNull(fence.lastWords(), "an interop pool has no place for them");
     }
 

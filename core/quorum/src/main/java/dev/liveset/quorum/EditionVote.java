@@ -233,7 +233,7 @@ public final class EditionVote {
                     && !last.excluded
                     && HostSet.isSubset(liveset, last.excludedHosts)) {
                 String name = running.host(host).name();
-                return "While HA is off, the hosts form their liveset again for each change, and they cannot do that"
+                return "While HA is off, a configuration change makes all hosts rejoin the pool, and they cannot do that"
                         + " without host " + name + ". Start " + name + ", or turn HA on first.";
             }
         }

@@ -76,7 +76,8 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     @Internal
     @Override
     default void goOn(long nowNanos, HeartbeatMessage said, long lockGrants) {
-        throw new UnsupportedOperationException("this quorum cannot resume the incarnation of a previous agent");
+        throw new UnsupportedOperationException(
+                "this LivesetQuorum implementation cannot resume from the state of a previous process");
     }
 
     /** @hidden */

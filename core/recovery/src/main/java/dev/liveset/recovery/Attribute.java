@@ -31,7 +31,7 @@ public enum Attribute {
     /** Whether the host takes no new VMs. */
     CORDONED("cordoned", Scope.HOST, Type.FLAG, "Whether the host takes no new VMs."),
     /** Whether a VM that cannot leave the host by live migration may be stopped and started elsewhere. */
-    COLD_MOVES("cold-moves", Scope.HOST, Type.FLAG, "Whether its VMs may leave by a stop and a start."),
+    COLD_MOVES("cold-moves", Scope.HOST, Type.FLAG, "Whether VMs that cannot migrate may restart elsewhere."),
     /** Whether the pool must be able to survive the loss of any one rack. */
     TOLERATE_RACK("tolerate-rack", Scope.POOL, Type.FLAG, "Whether the pool should survive the loss of a rack."),
     /** How long the guest may take to shut down before its power is cut. */
@@ -41,7 +41,8 @@ public enum Attribute {
     /** Whether the pool lets go of the VM once it runs. It is then not restarted, and may be removed while it runs. */
     UNMANAGED("unmanaged", Scope.VM, Type.FLAG, ""),
     /** Whether the pool refuses to start, edit or move a VM if that would break its targets for failures. */
-    ADMISSION_CONTROL("admission-control", Scope.POOL, Type.FLAG, "Whether to refuse what breaks the target."),
+    ADMISSION_CONTROL(
+            "admission-control", Scope.POOL, Type.FLAG, "Whether to refuse changes that use up failover capacity."),
     /** Whether every VM stays down after its guest has halted, whatever its own setting says. */
     HALTED_STAY_DOWN("halted-stay-down", Scope.POOL, Type.FLAG, "Whether every VM stays down if its guest halts.");
 

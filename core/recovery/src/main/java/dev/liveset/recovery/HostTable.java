@@ -194,7 +194,7 @@ final class HostTable {
                     + " this command. Try again when it is online and upgraded.";
         } else if (holdsVms) {
             return "The statefile still has VMs from when Liveset managed them, and this command would erase them."
-                    + " Remove them in that mode, or create a new pool.";
+                    + " Let Liveset manage VMs again and remove them, or create a new pool.";
         }
         return view.diskVms == 0
                 ? "The statefile has no room for the pool's settings. Move it to a larger disk."

@@ -222,7 +222,7 @@ class EpochStoriesTest {
         assertTrue(fixture.own.sequence() > manifests);
         assertEquals(1, fixture.warnings.size(), fixture.warnings.toString());
         assertTrue(
-                fixture.warnings.get(0).startsWith("One of the two copies of this host's manifest and pool table"),
+                fixture.warnings.get(0).startsWith("One of the two copies of this host's VM list and pool table"),
                 fixture.warnings.get(0));
         fixture.pass(12_000);
         assertEquals(1, fixture.warnings.size());

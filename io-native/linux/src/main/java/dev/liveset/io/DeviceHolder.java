@@ -86,7 +86,7 @@ public record DeviceHolder(long pid, String command) {
             case "watchdog", "wd_keepalive", "watchdogd" -> ": stop and disable its service";
             case "wdmd", "sbd" -> ": sanlock or Pacemaker depends on it, so give Liveset a second watchdog device";
             case HolderProcess.NAME ->
-                ": an armed host process has died here, so this machine is about to be reset; start the host after that";
+                ": Liveset has died here with the watchdog armed, so this machine is about to be reset; start Liveset after that";
             default -> "";
         };
         return String.format(Locale.ROOT, "process %d (%s)%s", pid, command, hint);

@@ -83,7 +83,9 @@ public final class FenceAgents implements PowerFencer {
             FenceDevice device = drilled(host, machineId);
             if (device == null) {
                 return new PowerReport(
-                        Status.SKIPPED, "its options in " + directory + " have not passed a drill with this machine");
+                        Status.SKIPPED,
+                        "its options in " + directory
+                                + " have not passed a drill (a power-off test) with this machine");
             }
             boolean wasOff = device.isOff(untilNanos);
             if (!wasOff) {
@@ -136,7 +138,8 @@ public final class FenceAgents implements PowerFencer {
         }
         FenceDevice device = device(host.name());
         if (!life.isPresent() || device.isOff(untilNanos())) {
-            throw new IOException(host.name() + " must answer, and its device must say on, before the drill");
+            throw new IOException(host.name()
+                    + " must be running, and its fence device must report that the power is on, before the drill");
         }
         Files.deleteIfExists(drillRecord(host.id()));
         try {

@@ -269,7 +269,8 @@ public final class HardwareWatchdog implements Watchdog {
     @Override
     public synchronized void checkTakeUp() {
         if (device != null && !holder.isReliable()) {
-            throw error("could not be taken over, because no process holds it open meanwhile; see WATCHDOG.md");
+            throw error(
+                    "cannot be taken over by a new Liveset process, because no helper process would keep the device open during the restart; see WATCHDOG.md");
         }
     }
 
@@ -354,7 +355,7 @@ public final class HardwareWatchdog implements Watchdog {
                     new WatchdogFinding(
                             WatchdogDoubt.NO_HOLDER,
                             "The watchdog " + name()
-                                    + " was armed before a second process held it open, so until it is armed again, the pool waits one timeout longer if this host fails"));
+                                    + " was armed without the helper process that makes it fire on time if Liveset crashes. Until it is armed again, a failover from this host takes one watchdog timeout longer"));
         }
         return List.copyOf(all);
     }

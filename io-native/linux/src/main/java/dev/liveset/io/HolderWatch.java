@@ -115,8 +115,9 @@ final class HolderWatch {
         if (!why.isEmpty()) {
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.NO_HOLDER,
-                    "No process is certain to keep the watchdog " + device
-                            + " open if this host's process dies, so the pool then waits one timeout longer: " + why));
+                    "The watchdog " + device
+                            + " may fire late if Liveset crashes, so the pool waits one timeout longer before a failover. No reliable helper process keeps the device open: "
+                            + why));
         }
         return findings;
     }

@@ -41,9 +41,7 @@ public record KeeperConfig(
         if (vmsOutsideGroup && !acceptVmsOutsideGroup) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,
-                    "The keeper cannot stop VMs outside the host's process group, so it cannot fence them:"
-                            + " use the hardware watchdog, or set acceptVmsOutsideGroup and do without automatic"
-                            + " restarts of this host's VMs.");
+                    "The software watchdog kills only Liveset's own process group, but this host may run VMs outside it: use the hardware watchdog, or set acceptVmsOutsideGroup, in which case the VMs are not restarted automatically if this host fails.");
         }
     }
 

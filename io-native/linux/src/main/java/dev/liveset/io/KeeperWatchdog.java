@@ -137,7 +137,7 @@ public final class KeeperWatchdog implements Watchdog {
             launch(classes);
         } catch (IOException e) {
             throw new LivesetException(
-                    Code.WATCHDOG_ERROR, "The keeper could not be started: " + e.getMessage() + ".", e);
+                    Code.WATCHDOG_ERROR, "The software watchdog could not be started: " + e.getMessage() + ".", e);
         }
     }
 
@@ -472,6 +472,6 @@ public final class KeeperWatchdog implements Watchdog {
     }
 
     private static LivesetException error(String why) {
-        return new LivesetException(Code.WATCHDOG_ERROR, "The keeper " + why + ".");
+        return new LivesetException(Code.WATCHDOG_ERROR, "The software watchdog " + why + ".");
     }
 }

@@ -68,7 +68,7 @@ final class LinuxWatchdogDevice implements WatchdogDevice {
                     path.toString(),
                     switch (errno) {
                         case Libc.ENOENT ->
-                            "does not exist; load the driver of this machine's watchdog, or use the keeper";
+                            "does not exist; load the driver of this machine's watchdog, or use the software watchdog (keeper)";
                         case Libc.EBUSY -> "is in use " + holders(path);
                         case Libc.EACCES, Libc.EPERM -> "may not be opened by this user; run the host as root";
                         default -> "cannot be opened: " + Libc.strerror(errno);

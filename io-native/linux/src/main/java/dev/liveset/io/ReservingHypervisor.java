@@ -231,7 +231,9 @@ public final class ReservingHypervisor implements Hypervisor {
         if (takeOver(disk)) {
             ReservationReport returned = disk.unregister(key);
             if (returned.status() != Status.DONE) {
-                throw new IllegalStateException("the disk would refuse the VM's next host: " + returned.evidence());
+                throw new IllegalStateException(
+                        "the disk's reservation could not be released, so the VM's next host could not write to it: "
+                                + returned.evidence());
             }
         }
     }

@@ -58,12 +58,13 @@ final class WatchdogExamination {
         if (!opener.exists()) {
             find(
                     WatchdogDoubt.MISSING,
-                    "There is no " + device + "; load the driver of this machine's watchdog, or use the keeper");
+                    "There is no " + device
+                            + "; load the driver of this machine's watchdog, or use the software watchdog (keeper)");
         } else if (!holders.isEmpty()) {
             find(WatchdogDoubt.BUSY, "The watchdog " + device + " is held by " + words(holders));
         } else if (opener.nowayout()) {
             findings.add(WatchdogProof.nowayout(device));
-            facts.add("it was not tried here, because it would not stop again");
+            facts.add("it was not tested, because it cannot be stopped once it runs");
         } else {
             probe((int) Math.min(timeout.toSeconds(), Integer.MAX_VALUE), drill);
         }

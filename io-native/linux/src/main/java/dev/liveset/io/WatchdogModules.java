@@ -65,7 +65,7 @@ public final class WatchdogModules {
                 findings.add(Finding.problem(
                         "The " + module + " module is blacklisted, so it is not loaded at boot.",
                         drill == null
-                                ? "Run the drill, and give its record to the host, which then loads the module."
+                                ? "Run the watchdog's drill, and configure the host with the file that the drill writes; Liveset then loads the module."
                                 : "Liveset loads it if the record of its drill is in " + drill
                                         + ". Copy the record there, or run the drill."));
             } else if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)

@@ -93,10 +93,11 @@ public record WatchdogProof(
     /** Returns the problems with the fire drill. These are known before the device is opened. */
     static List<WatchdogFinding> ofDrill(Optional<DrillRecord> drill, String device) {
         if (drill.isEmpty()) {
-            return List.of(new WatchdogFinding(
-                    WatchdogDoubt.UNDRILLED,
-                    "Nobody has seen the watchdog " + device + " reset this machine; run its fire drill while no VM"
-                            + " runs here, or accept UNDRILLED"));
+            return List.of(
+                    new WatchdogFinding(
+                            WatchdogDoubt.UNDRILLED,
+                            "Nobody has seen the watchdog " + device
+                                    + " reset this machine; run its fire drill while no VM runs here, or accept UNDRILLED to use it untested"));
         }
         DrillRecord record = drill.get();
         if (record.state() == State.FAILED) {
@@ -110,8 +111,7 @@ public record WatchdogProof(
                     WatchdogDoubt.DRILL_LATE,
                     String.format(
                             Locale.ROOT,
-                            "The watchdog %s fired %.2f s late in its fire drill; use another driver, or accept DRILL_LATE, which makes the pool wait that much longer for this host, and more in proportion"
-                                    + " if its watchdog timeout is longer than the %d s of the drill",
+                            "The watchdog %s fired %.2f s late in its fire drill; use another driver, or accept DRILL_LATE, which makes the pool wait that much longer before a failover from this host. That delay grows in proportion if the watchdog timeout is longer than the %d s of the drill",
                             device,
                             record.lateMillis() / 1e3,
                             record.timeoutSeconds())));
@@ -121,7 +121,7 @@ public record WatchdogProof(
 
     static String otherKind(Path path, String kind) {
         return path + " is " + kind
-                + ", not a watchdog; name the watchdog device of this machine, usually /dev/watchdog, or use the keeper";
+                + ", not a watchdog; name the watchdog device of this machine, usually /dev/watchdog, or use the software watchdog (keeper)";
     }
 
     static WatchdogFinding nowayout(String device) {
@@ -154,7 +154,7 @@ public record WatchdogProof(
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.STOPS_ON_CLOSE,
                     name
-                            + " stops when the host that feeds it dies, so its VMs would run on; write 1 to its nowayout in"
+                            + " stops when the process that feeds it dies, so the host would not be reset; write 1 to its nowayout in"
                             + " /sys/class/watchdog, or name another watchdog device"));
         }
         int pretimeout = device.setPretimeoutSeconds(0);
@@ -184,7 +184,7 @@ public record WatchdogProof(
         if (drill.isPresent() && !drill.get().identity().equals(identity)) {
             findings.add(new WatchdogFinding(
                     WatchdogDoubt.OTHER_DRILL,
-                    name + " is not the device that was drilled, which was "
+                    name + " is not the device that the fire drill tested, which was "
                             + drill.get().identity() + "; repeat the drill, or accept OTHER_DRILL"));
         }
         if (identity.equals(SOFTDOG)) {

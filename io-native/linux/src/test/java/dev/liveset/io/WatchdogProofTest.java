@@ -322,7 +322,7 @@ class WatchdogProofTest {
 
     private void assertNoWatchdog(Path path, String kind) {
         String sentence = path + " is " + kind
-                + ", not a watchdog; name the watchdog device of this machine, usually /dev/watchdog, or use the keeper";
+                + ", not a watchdog; name the watchdog device of this machine, usually /dev/watchdog, or use the software watchdog (keeper)";
         HardwareWatchdogConfig config = HardwareWatchdogConfig.at(path).accepting(WatchdogDoubt.UNDRILLED);
         assertEquals(
                 "REFUSED UNUSABLE: " + sentence + "\nnot proven\n",

@@ -135,7 +135,7 @@ public final class EmbedderCalls {
         if (overdue.getAsBoolean()) {
             end.accept(new VmNotStartedException("this host was paused past its watchdog's deadline"));
         } else if (vm.unmirroredHost() >= 0 && vm.unmirroredHost() != permit.host()) {
-            end.accept(new VmNotStartedException("its latest disks were not mirrored, so it could lose writes here"));
+            end.accept(new VmNotStartedException("only another host knows its latest disks; it could lose writes"));
         } else {
             hypervisor.start(vm, permit, () -> onRunning(vm.vm()), end);
         }
@@ -330,7 +330,7 @@ public final class EmbedderCalls {
         String why = trouble == null ? "" : words(trouble);
         if (trouble == null) {
             if ((call.kind == Kind.STOP || call.kind == Kind.SHUTDOWN) && call.begunInDoubt) {
-                linger(call, MAY_COME_UP + ", so it is stopped once more when that time is over");
+                linger(call, MAY_COME_UP + ", so the VM is stopped again once that start has timed out");
             } else {
                 end(call, CallOutcome.DONE, why);
             }

@@ -222,7 +222,9 @@ public final class ChangeRunner implements PoolWords {
             later.run();
             return;
         }
-        end.accept("The pool has switched to configuration " + number + "; a new agent continues with it.", later);
+        end.accept(
+                "The pool has switched to configuration " + number + "; Liveset reloads on this host to apply it.",
+                later);
     }
 
     @Override
@@ -245,7 +247,8 @@ public final class ChangeRunner implements PoolWords {
         disks.requireInUse(store.signpost());
         // A host that could not read the statefile when it started may have been given an outdated configuration.
         if (firstReads > 1 && !notes.resumed() && Arrays.stream(words).anyMatch(this::isNewer)) {
-            throw new IOException("it is back with a newer configuration of the pool; this host must start again");
+            throw new IOException(
+                    "the pool's configuration changed while this host could not read the statefile; restart Liveset here");
         }
         firstReads = -1;
         reportRecords(words);

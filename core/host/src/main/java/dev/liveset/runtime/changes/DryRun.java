@@ -84,7 +84,7 @@ final class DryRun {
             checks.run();
             files.replace(PROBE, new byte[1]); // The next agent must record its start there.
             if (resumeNotes.isWatchdogRunning() && files.noted() == null) {
-                return "The record by which the next agent takes over is missing from the run directory. Put the host"
+                return "The file that a restarted Liveset needs to take over the running watchdog is missing from the run directory. Put the host"
                         + " into maintenance first.";
             }
             return null;

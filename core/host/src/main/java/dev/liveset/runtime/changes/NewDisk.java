@@ -46,7 +46,8 @@ final class NewDisk {
         }
 
         private IOException gone() {
-            return new IOException("this host has given it up, and waits for all hosts to move to " + next);
+            return new IOException(
+                    "this host has stopped using the old disk, and waits for all hosts to move to " + next);
         }
 
         @Override
@@ -167,8 +168,7 @@ final class NewDisk {
     private DiskWorked refusalWithoutCopy(DiskMessage offer) {
         return refusal(
                 offer.from() == self
-                        ? "Its agent has never read the whole statefile; give the command on a host whose agent has run"
-                                + " for longer."
+                        ? "It has never read the whole statefile since Liveset started there, so it cannot copy it; run the command on a host that has been up for longer."
                         : "Its agent has never read its own part of the statefile.");
     }
 

@@ -79,7 +79,7 @@ final class DiskSearch {
         return why == null
                 ? failure
                 : new IOException(
-                        IoReason.of(failure) + ". A disk can be opened under its name, but " + why
+                        IoReason.of(failure) + ". A disk exists at the statefile's path, but " + why
                                 + ". Bring the original back, or move the pool to another disk",
                         failure);
     }

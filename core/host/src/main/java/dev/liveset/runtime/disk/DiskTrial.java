@@ -235,7 +235,8 @@ public final class DiskTrial {
 
     private String whyNotYet() {
         return suspicion()
-                .orElse("it was opened again, and the other hosts have yet to confirm that they use the same disk");
+                .orElse(
+                        "this host has reopened the disk, and the other hosts have yet to confirm that they use the same disk");
     }
 
     /** Returns why the trial takes so long, and what to do. Any thread may call this. */
@@ -250,8 +251,9 @@ public final class DiskTrial {
             return Optional.empty();
         }
 
-        return Optional.of("it was opened again, but may be a copy, because it shows no answer from "
-                + Words.few(pool.names(awaited)) + ". " + advice(awaited));
+        return Optional.of(
+                "the disk that this host has reopened may be a copy of the shared one, because a test write to it got no answer from "
+                        + Words.few(pool.names(awaited)) + ". " + advice(awaited));
     }
 
     private String advice(long awaited) {

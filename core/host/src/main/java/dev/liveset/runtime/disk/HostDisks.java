@@ -117,7 +117,7 @@ public final class HostDisks {
             if (StatefileMove.hasBeenUsed(disk, pool, self, keys)) {
                 return disk;
             }
-            why = "the disk of that name is new, and not the one on which the pool has run";
+            why = "the disk at the statefile's path is new, and not the one on which the pool has run";
         } catch (IOException e) {
             why = IoReason.of(e);
         }

@@ -447,7 +447,7 @@ public final class StatefileWork implements Runnable, AutoCloseable {
                 store.writeLastWords(last.words());
             }
         } catch (IOException | RuntimeException e) {
-            log.debug("The reason for this host's end could not be written to the statefile: " + e);
+            log.debug("The reason why this host stopped could not be written to the statefile: " + e);
         }
     }
 

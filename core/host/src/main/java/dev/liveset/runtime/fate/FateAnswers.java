@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /** Answers from the agent's latest {@link Fates}, on any thread and without waiting for the agent. */
 public final class FateAnswers {
     private static final String ASSUMPTION =
-            " This assumes that its VMs were child processes, which the hypervisor does not state.";
+            " This assumes that its VMs were child processes, which its software watchdog kills; the hypervisor adapter does not confirm that.";
 
     private final PoolConfig pool;
     private final LongSupplier clock;
@@ -119,9 +119,9 @@ public final class FateAnswers {
                 name + " is silent, but the statefile does not show that its watchdog was armed, so its VMs"
                         + " may still be running. Make sure that it is off, then confirm that.";
             case UNARMED_MACHINE ->
-                name + " is a member again, but this incarnation had no armed watchdog and may have"
-                        + " run on another machine. Make sure that its VMs have stopped, then confirm that on " + name
-                        + ".";
+                name
+                        + " is a member again, but its earlier run (incarnation) had no armed watchdog and may have been on another machine. Make sure that its VMs have stopped, then confirm that on "
+                        + name + ".";
             case UNARMED_AND_REMOVED ->
                 name + " was removed from the pool while it had no armed watchdog, so its VMs may"
                         + " still be running. Make sure that it is off, add a host with that id again, and run"
@@ -136,7 +136,7 @@ public final class FateAnswers {
             case NO_RECORD -> "The pool has no record of this incarnation of " + name + ".";
             case RECORD_LOST ->
                 "The pool has no record of this incarnation of " + name
-                        + ". If your own scheduler started VMs in it, make"
+                        + ". If your own scheduler started VMs during that run of the host, make"
                         + " sure that they have stopped, then confirm that incarnation " + finding.incarnation()
                         + " is dead.";
             case NOT_IN_POOL -> "The pool has no host " + name + ".";

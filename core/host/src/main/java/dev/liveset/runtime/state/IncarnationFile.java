@@ -139,7 +139,7 @@ public final class IncarnationFile {
         throw new LivesetException(
                 Code.INVALID_LOCALHOST_STATE,
                 "The file " + files.path(FILE)
-                        + " holds no incarnation number; restore it, or remove it if this host's clock is right.");
+                        + " holds no incarnation number (the counter of this host's starts); restore it, or remove it if this host's clock is right.");
     }
 
     private LivesetException unusable(IOException e) {

@@ -45,8 +45,9 @@ public enum NewDiskFile {
     private static LivesetException hasLeftFor(PoolConfig next) {
         return new LivesetException(
                 LivesetException.Code.INVALID_CONFIG,
-                "This host has left the lost statefile for '"
-                        + next.edition().statefile().disk() + "'; start it as a Member, which finds the new disk.");
+                "This host has switched from the lost statefile to the disk '"
+                        + next.edition().statefile().disk()
+                        + "'; start it with the class Member, which finds the new disk.");
     }
 
     /** Returns the record, or null if there is none. */

@@ -84,7 +84,7 @@ public final class StateDirectory implements HostFiles {
         return new LivesetException(
                 Code.INVALID_LOCALHOST_STATE,
                 "Another agent runs with the state directory " + directory
-                        + ", or a hypervisor call of the last one has not returned; stop it first, or give this"
+                        + ", or the previous agent is still waiting for the hypervisor; stop it first, or give this"
                         + " host a directory of its own.");
     }
 

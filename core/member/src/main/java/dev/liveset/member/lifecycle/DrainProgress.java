@@ -172,11 +172,11 @@ final class DrainProgress {
         } else if (last == null) {
             return now.nowNanos() - outNanos <= IDLE_NANOS
                     ? Step.Plain.WAIT
-                    : mayHaveVms("is out, but its record on the statefile cannot be read");
+                    : mayHaveVms("is offline, but its record on the statefile cannot be read");
         }
         return last.armed()
                 ? Step.done()
-                : mayHaveVms(last.isSuspended() ? "is suspended" : "is out, but had no armed watchdog");
+                : mayHaveVms(last.isSuspended() ? "is suspended" : "is offline, but had no armed watchdog");
     }
 
     private Step mayHaveVms(String why) {

@@ -28,7 +28,8 @@ public interface Procedure {
     enum Ending {
         LEFT("The member has ended."),
         SUSPENDED("The member has suspended this host, whose VMs may still be running."),
-        HANDED_OVER("The member has handed over, so this host's VMs and its watchdog keep running."),
+        HANDED_OVER(
+                "Liveset has stopped so that a new process can take over; this host's VMs and its watchdog keep running."),
         FAILED("The member has failed, and its watchdog may reset this host.");
 
         final String sentence;

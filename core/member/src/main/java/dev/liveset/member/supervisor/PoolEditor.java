@@ -350,7 +350,7 @@ public final class PoolEditor {
                 .thenCompose(any -> {
                     if (!isReplaced(agent)) {
                         throw unfinished(
-                                "The change is decided, but this host has not switched to it yet. See its log.");
+                                "The pool has accepted the new configuration, but this host has not switched to it yet. See its log.");
                     }
                     if (supervisor.agent().pool().edition().number()
                             <= agent.pool().edition().number()) {

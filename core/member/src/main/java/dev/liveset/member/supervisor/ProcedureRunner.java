@@ -203,7 +203,7 @@ public final class ProcedureRunner {
 
     private CompletableFuture<CommandResult> checkMachine(LivesetHost host) {
         CommandResult unreadable = CommandResult.refused(
-                "The statefile is unavailable under its name, so the next process could not open it. Check the storage.");
+                "The statefile is unavailable at its path, so Liveset could not open it after a restart. Check the storage.");
         CommandResult hangs = CommandResult.refused("The state directory does not respond. Check this host's disk.");
         return supervisor
                 .readIntent()

@@ -36,7 +36,8 @@ final class NewestIncarnations {
                     fate.host(),
                     seen.incarnation,
                     Fate.Kind.UNKNOWN,
-                    "The member that answered knows only the earlier incarnation " + fate.incarnation() + ".");
+                    "The answer is outdated: it is about an earlier run of the host, incarnation " + fate.incarnation()
+                            + ".");
         }
         hosts.put(fate.host(), new Seen(fate.incarnation(), nowNanos));
         return fate;

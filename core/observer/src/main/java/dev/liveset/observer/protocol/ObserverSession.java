@@ -95,8 +95,8 @@ public final class ObserverSession {
      */
     public void watch(long nowNanos, UUID host, long incarnation, BooleanSupplier isWanted, Consumer<Fate> fenced) {
         if (watches == MAX_WATCHES) {
-            throw new IllegalStateException(
-                    MAX_WATCHES + " futures already wait for a fence. Cancel those that you no longer need.");
+            throw new IllegalStateException(MAX_WATCHES
+                    + " futures are already waiting for a host to be fenced. Cancel those that you no longer need.");
         }
         watches++;
         watchFrom(nowNanos, host, incarnation, isWanted, fenced);

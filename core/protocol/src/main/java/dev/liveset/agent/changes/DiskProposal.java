@@ -123,8 +123,7 @@ final class DiskProposal {
         long mayForm = running.countedHosts() & ~members & ~own.keptOut();
         if (mayForm != HostSet.EMPTY && !request.neverReturns()) {
             cancel(hosts(mayForm)
-                    + " is down without having left the pool. If it started while it reached the old disk but"
-                    + " no other host, it would run the VMs a second time. Make sure that no host can reach the old disk"
+                    + " is down without having left the pool. If it came back and could reach the old disk but no other host, it would run the VMs a second time. Make sure that no host can reach the old disk"
                     + " again, and repeat the request with that assurance.");
         }
     }
@@ -132,11 +131,12 @@ final class DiskProposal {
     private void giveUp() {
         switch (stage) {
             case WAITING ->
-                cancel("The pool did not settle without its statefile in time, so it was not moved; try again.");
+                cancel(
+                        "The hosts did not agree in time that the statefile is lost, so it was not replaced; try again.");
             case ASKING, VOTING ->
-                cancel(hosts(members & ~answered)
-                        + " did not agree in time, so the pool was not moved. Every host must have lost the"
-                        + " statefile, and run a release that can replace it.");
+                cancel(
+                        hosts(members & ~answered)
+                                + " did not agree in time, so the pool was not moved. A statefile can be replaced only if every host has lost it and runs a release that supports this.");
             case DECIDED ->
                 tell(new CommandResult(
                         CommandResult.Status.UNKNOWN,

@@ -376,7 +376,8 @@ public final class PoolChanges {
             settle(CommandResult.refused(
                     vote.missing() == 0
                             ? Objects.requireNonNullElse(
-                                    unready, "The pool did not settle in time, so it was not changed; try again.")
+                                    unready,
+                                    "The pool did not become stable in time, so its configuration was not changed; try again.")
                             : "Host " + String.join(", host ", running.names(vote.missing()))
                                     + " did not agree in time, so the pool was not changed; its log says why."));
         }

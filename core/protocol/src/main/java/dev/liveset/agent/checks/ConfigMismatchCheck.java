@@ -131,8 +131,7 @@ public final class ConfigMismatchCheck {
         String stranger = snapshot.strangers[place];
         if (stranger != null) {
             return "Host " + stranger + " runs with this statefile and is host number " + (place + 1)
-                    + " of its pool, where this host's"
-                    + " configuration has "
+                    + " in its own host list, but at that position this host's list has "
                     + (place < pool.hostCount() ? pool.host(place).name() : "nobody")
                     + "; give every host the same list of hosts, and do not format the disk.";
         }
@@ -152,7 +151,7 @@ public final class ConfigMismatchCheck {
                 : "different timings from this host's; give every host the same timings.";
         String who = HostSet.contains(pool.countedHosts(), host)
                 ? "Host " + pool.host(host).name()
-                : "The host in slot " + host + ", which is vacant in this host's configuration,";
+                : "The host at index " + host + " of the host list, which is unused in this host's configuration,";
         return who + " runs with " + what;
     }
 }

@@ -124,7 +124,7 @@ public final class HealthCheck {
             String sentence =
                     "The management agent of this host is unhealthy: " + error + ". The host is not reset, because "
                             + (anotherIsWell
-                                    ? "that did not help " + resets + " times since yesterday."
+                                    ? "it has been reset " + resets + " times since yesterday, without success."
                                     : "the agents of the other hosts are unhealthy too.")
                             + " Check the agent.";
             effects.add(new Effect.Notify(new PoolEvent.Warning(sentence), new PoolNews.ManagementIll(self, sentence)));

@@ -55,8 +55,7 @@ final class CommandSender {
     private static final CommandResult BEHIND_OTHERS = CommandResult.refused(Refusal.BEHIND_OTHERS.of());
     private static final CommandResult OVERTAKEN = new CommandResult(
             Status.NOT_MASTER,
-            "The master changed, and a later command of this host may have been carried out already, so this one was"
-                    + " not; give it again if it is still wanted.");
+            "The master changed, and this command was dropped because a newer one from this host may already have run; repeat it if you still need it.");
 
     private static final class Passed {
         final long id;

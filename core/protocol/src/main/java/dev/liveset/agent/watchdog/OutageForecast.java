@@ -132,7 +132,7 @@ public final class OutageForecast {
             advice = WAIT;
         } else if (down == HostSet.EMPTY) {
             // A host that is heard is joining, or has only just gone.
-            why = subject(unlisted) + " out of the pool and could form it alone";
+            why = subject(unlisted) + " out of the pool and could start a second pool alone";
             advice = WAIT;
         } else {
             why = subject(down) + " down and could form the pool alone";

@@ -110,11 +110,11 @@ public final class AgentStart {
      */
     public String whyNotReady() {
         if (!isTaken() && refusal == null && staleReads >= MOST_STALE_READS && !formerIsLost) {
-            return "The statefile has lost this host's last manifest, so it is unknown which VMs may run here. Check"
+            return "The statefile has lost this host's latest list of VMs, so it is unknown which VMs may be running here. Check"
                     + " the disk, and reboot this machine.";
         }
         if (isTaken() && !isDone()) {
-            return "This host cannot write its manifest to the statefile; check the disk. " + OLD_KEY;
+            return "This host cannot write its list of VMs to the statefile; check the disk. " + OLD_KEY;
         }
         return refusal != null ? refusal : previousMachine.whyNotReady();
     }
@@ -212,9 +212,9 @@ public final class AgentStart {
             former = new KnownManifest(Manifest.initial(settings.self()));
             return RuleBranch.E8_LOST_MANIFEST_OF_AN_OLD_BOOT;
         }
-        refusal = "The manifest of this host on the statefile has no valid slot, so it is unknown which VMs"
-                + " may run here; check the disk, and reboot this machine. That ends all its VMs, so the host can write a new manifest. "
-                + OLD_KEY;
+        refusal =
+                "The statefile has no valid copy of this host's list of VMs, so it is unknown which VMs may be running here; check the disk, and reboot this machine. That ends all its VMs, so the host can write a new list. "
+                        + OLD_KEY;
         return RuleBranch.E8_REFUSED_MANIFEST_LOST;
     }
 
@@ -256,13 +256,13 @@ public final class AgentStart {
         Manifest last = former.manifest();
         if (settings.goesOn() && last.incarnation() != settings.incarnation()) {
             refusal =
-                    "This agent cannot take over, because the statefile does not have the previous agent's manifest. The watchdog will reset the machine.";
+                    "This agent cannot take over, because the statefile does not have the previous agent's list of VMs. The watchdog will reset the machine.";
             return null;
         }
         if (!settings.goesOn() && last.incarnation() >= settings.incarnation()) {
-            refusal = "The statefile knows incarnation " + last.incarnation()
-                    + " of this host, and this agent has " + settings.incarnation()
-                    + "; an incarnation must never be used twice, so check this host's state directory.";
+            refusal = "The statefile records start number (incarnation) " + last.incarnation()
+                    + " for this host, but this start has number " + settings.incarnation()
+                    + "; the number must grow with every start, so check this host's state directory.";
             return null;
         }
         boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());

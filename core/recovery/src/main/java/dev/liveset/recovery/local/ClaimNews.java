@@ -76,8 +76,9 @@ final class ClaimNews {
     void reportSight(LocalClaim claim, VmRecord record, RecoveryActions actions) {
         if (claim.isFound() && !claim.hasArrived() && !claim.reported.bootCopy && record != null && record.gone()) {
             claim.reported.bootCopy = true;
-            actions.warn("VM " + record.name() + " has left the pool, but was running on host "
-                    + settings.name(settings.self()) + " before its agent started. If it also runs elsewhere, stop one"
+            actions.warn("VM " + record.name() + " had been migrated out of the pool, but was found running on host "
+                    + settings.name(settings.self())
+                    + " when Liveset started there. If it also runs elsewhere, stop one"
                     + " copy and check its disks. Otherwise adopt it with a start command.");
         }
         boolean paused = claim.listing.state() == VmState.PAUSED
@@ -104,7 +105,7 @@ final class ClaimNews {
                 other,
                 "VM " + record.name() + " runs on " + settings.name(other) + " and was also started on "
                         + settings.name(settings.self())
-                        + " without the pool's permit; that second copy is stopped. Both"
+                        + " outside the pool's control; that second copy is stopped. Both"
                         + " may have written to its disks: check them, and switch off whatever starts VMs by itself."));
     }
 

@@ -79,7 +79,7 @@ public final class MaintenanceGate {
         String name = settings.name(settings.self());
         return waits()
                 ? "Host " + name + " is in maintenance until it is let in again."
-                : "Host " + name + " has not read the pool table yet.";
+                : "Host " + name + " has not read the pool's list of VMs yet.";
     }
 
     /** Issues any reads that are due. Returns whether the start may begin. */

@@ -24,8 +24,7 @@ public final class Rebuild {
     private static final long READ_AGAIN_NANOS = 2_000_000_000L;
 
     private static final String RESTORED = "The statefile holds older content than this host has seen on it: it was"
-            + " restored from a snapshot, or has lost writes. The pool continues from the newest pool table that its"
-            + " master remembers. Check that the latest commands still hold.";
+            + " restored from a snapshot, or has lost writes. The pool continues from the newest VM list and settings that its master remembers. Check that your latest changes are still in effect.";
     private static final String EMPTY = "The statefile has no trace of this host, although the host has used it: it was"
             + " formatted again, or restored from a very early snapshot. Check that the pool"
             + " knows its VMs.";

@@ -119,7 +119,7 @@ public final class RegionCheck {
         }
         if (!status.isValid() || !isSame(own.durable().manifest(), manifest)) {
             differs = true;
-            different = "manifest";
+            different = "VM list";
             repairedBy = 0;
             if (!tableUnderWay && ownTable.durable() != null) {
                 // A restore rolls back the table too, so it is checked at once.
@@ -130,7 +130,7 @@ public final class RegionCheck {
         }
         if (status == RegionStatus.VALID_IN_ONE_SLOT) {
             own.touch();
-            return noteDamaged("manifest");
+            return noteDamaged("VM list");
         }
         return null;
     }

@@ -182,9 +182,10 @@ final class EpochAcquisition {
         newest = later(table.durable(), newest); // A late write may hide this host's table on disk.
         PoolTable followed = settings.highWater().table();
         if (followed.sequence() > newest.sequence()) {
-            actions.tell(new PoolNews.StatefileRestored("The newest pool table is missing from the statefile, which"
-                    + " was restored from a snapshot or has lost writes. The master continues from the copy that it"
-                    + " remembers."));
+            actions.tell(new PoolNews.StatefileRestored(
+                    "The pool's newest list of VMs and settings is missing from the statefile, which"
+                            + " was restored from a snapshot or has lost writes. The master continues from the copy that it"
+                            + " remembers."));
         }
         newest = later(followed, newest);
         see(table.epoch());

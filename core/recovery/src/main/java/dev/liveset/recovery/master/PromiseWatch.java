@@ -109,7 +109,7 @@ final class PromiseWatch {
         }
         if (unpromised.update(late >= 0, view.nowNanos, IOS_OF_A_PROMISE * view.slowIoNanos)) {
             actions.warn("Host " + settings.name(late)
-                    + " has not promised to follow this master, so no VM is assigned; check whether it can"
+                    + " has not promised to follow the new master yet, and no VM can be assigned to any host until it does; check whether it can"
                     + " write to the statefile.");
         }
         if (missing < 0) {

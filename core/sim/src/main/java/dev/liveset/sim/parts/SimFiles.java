@@ -21,7 +21,7 @@ public final class SimFiles implements StateFiles {
         if (taken) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    "Another agent runs here, or a hypervisor call of the last one has not returned.");
+                    "Another agent runs here, or the previous agent is still waiting for the hypervisor.");
         }
         taken = true;
         return this;

@@ -76,8 +76,9 @@ public final class DomainAdoption {
                 .forEach(problem -> found.add(words(problem)));
         Optional<String> home = libvirt.otherHome(domain.id());
         if (home.isPresent() && !pool.has(domain.id())) {
-            found.add("it last ran on " + home.get()
-                    + ", so this host's definition may be outdated. Protect it there, unless this one is current.");
+            found.add(
+                    "it last ran on " + home.get()
+                            + ", so this host's definition may be outdated. Protect it there, unless you know that the definition here is current.");
         }
         return found;
     }

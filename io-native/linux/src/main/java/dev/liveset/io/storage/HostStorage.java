@@ -112,7 +112,7 @@ public final class HostStorage {
                 return Optional.of(new StorageFinding(
                         false,
                         "The statefile is on NVMe over Fabrics, whose path failover is not checked.",
-                        "Cut one path during a storage check, and use timings that it accepts."));
+                        "Disconnect one path while the storage check runs, and use timings that pass that check."));
             }
             return pathFailover(statefile)
                     .flatMap(paths -> paths.against(timings)
@@ -157,14 +157,14 @@ public final class HostStorage {
             return Optional.of(new StorageFinding(
                     true,
                     mount.point() + " uses NFSv3 locks, so its VMs cannot restart until their dead host has booted.",
-                    "Mount it with vers=3,hard,nolock; see 'Disk locks on NFS' in the manual for the price."));
+                    "Mount it with vers=3,hard,nolock; see 'Disk locks on NFS' in the manual for the drawbacks."));
         }
         return NfsLocks.hasLease(mount)
                 ? Optional.of(new StorageFinding(
                         false,
                         "The NFS server keeps a dead host's images on " + mount.point() + " locked for "
                                 + NfsLocks.lease(root, mount).toSeconds() + " s.",
-                        "Mount it with vers=3,hard,nolock; see 'Disk locks on NFS' in the manual for the price."))
+                        "Mount it with vers=3,hard,nolock; see 'Disk locks on NFS' in the manual for the drawbacks."))
                 : Optional.empty();
     }
 
@@ -211,7 +211,7 @@ public final class HostStorage {
                     false,
                     mount.point()
                             + " stays unmounted, and the VMs down, if its server boots 90 s later than this host.",
-                    "Let it wait, and replace liveset.service if another unit runs Liveset: "
+                    "Make the mount wait for its server with this command (if Liveset runs in another unit, name that instead of liveset.service): "
                             + Fstab.addOptions(mount.point(), AWAIT_SERVER)));
         } else if (!isDevice(path) && boot.racesLibvirt(mount.point())) {
             findings.add(new StorageFinding(

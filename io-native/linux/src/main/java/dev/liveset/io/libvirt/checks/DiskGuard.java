@@ -69,7 +69,7 @@ public final class DiskGuard {
 
             throw new StartRefusal(
                     "a disk is a local file there",
-                    "Mount the share, or protect the VM anyway if it is to use that file",
+                    "Mount the share, or protect the VM anyway if it should use that file",
                     leftovers.get(0) + " may be an old copy");
         }
         ownDisks.learn(own, image -> true);

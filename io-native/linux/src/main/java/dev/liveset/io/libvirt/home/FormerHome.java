@@ -55,8 +55,8 @@ final class FormerHome {
     void keepUnknownDefinition(HomeRecord record, View view) throws IOException {
         if (!isKnown(record, view)
                 && !view.text().equals(host.files.parse(vm).text().strip())) {
-            warnings.accept("had a definition on this host that differs from the pool's, and is now in "
-                    + keep("replaced", view.text()) + ". Edit a VM on the host that ran it last");
+            warnings.accept("had a definition on this host that differs from the pool's. The local one was saved in "
+                    + keep("replaced", view.text()) + ". Edit a VM only on the host that ran it last");
         }
     }
 
