@@ -236,7 +236,7 @@ public final class StatefileFormat {
     public static void setExcluded(StatefileVdi vdi, PoolConfig pool, int host) throws IOException {
         if (pool.mode() != PoolConfig.Mode.INTEROP) {
             throw new IllegalArgumentException(
-                    "a host can be marked as excluded from outside only in a pool that includes XenServer's daemon");
+                    "setExcluded, which marks a stopped host as having left, works only in a pool that includes XenServer's daemon");
         }
         inspect(vdi, pool, PoolKeys.none());
         try (CheckedMemory page = CheckedMemory.allocate(SECTION);

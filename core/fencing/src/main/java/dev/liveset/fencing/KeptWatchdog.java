@@ -40,7 +40,8 @@ public final class KeptWatchdog implements Watchdog {
     @Override
     public long arm(long timeoutNanos) {
         if (runningNanos != 0) { // The other hosts rely on the deadline of the incarnation that armed it.
-            throw new LivesetException(LivesetException.Code.WATCHDOG_ERROR, "An earlier agent has left it running.");
+            throw new LivesetException(
+                    LivesetException.Code.WATCHDOG_ERROR, "An earlier run of Liveset has left it running.");
         }
         long readBack = handle.arm(timeoutNanos);
         runningNanos = timeoutNanos;

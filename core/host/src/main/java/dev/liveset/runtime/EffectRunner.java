@@ -201,7 +201,7 @@ final class EffectRunner implements Effect.Taker {
     private void fenceAfter(Throwable trouble) {
         if (!ended) {
             hasThrown = true;
-            log.error("The agent has hit an internal error; this host fences itself.", trouble);
+            log.error("Liveset has hit an internal error; this host fences itself.", trouble);
             fence(null, "the agent failed: " + trouble);
         }
     }

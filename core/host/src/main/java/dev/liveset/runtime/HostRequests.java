@@ -133,7 +133,7 @@ final class HostRequests {
         if (id >= 0) {
             runner.leaveToNext(
                     occasion,
-                    "The agent stops, and leaves its watchdog and its VMs to the next process.",
+                    "This process stops, and leaves its watchdog and its VMs to the next process.",
                     refusal -> futures.answer(id, CommandResult.refused(refusal)));
             abandonIfOver();
         }

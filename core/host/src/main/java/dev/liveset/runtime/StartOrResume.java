@@ -46,15 +46,14 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
             // may not show the watchdog as armed yet, so the resume record decides.
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    "The former agent of this host ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.");
+                    "The previous Liveset process ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.");
         } else if (spec.bootId() == null
                 && endsOnlyProcesses(spec, files)
                 && ResumeNotes.deadlineNanos(files, bootId) != 0) {
             // A new incarnation would overwrite the record by which a later start recognizes the fence.
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    "The former process of this host ended with the watchdog armed. The host can join when that"
-                            + " watchdog has expired, and the processes that it guarded have exited.");
+                    "The previous Liveset process ended with its software watchdog armed. The host can join when that watchdog has expired, and the processes that it guarded have exited.");
         }
         IncarnationFile.Start start = incarnations.next(machine.wallClockMillis(), bootId);
         machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), null);

@@ -22,11 +22,11 @@ final class Departure {
             "This host lost contact with the pool while its watchdog was disarmed, so it stopped without a reset;"
                     + " see what still runs on it before you start it again.";
     private static final String LOST_WITHOUT_HA =
-            "This host lost contact with the pool while HA was off, so only its agent stopped; its VMs keep running. Start the agent again.";
+            "This host lost contact with the pool while HA was off, so Liveset stopped here without a reset. The VMs keep running. Start Liveset again.";
 
     static final String OVERDUE = Refusal.DISARM_OVERDUE.of();
     static final String SUSPENDED =
-            "The host is suspended. Its VMs keep running, and Liveset manages them again when it next starts here.";
+            "Liveset is suspended on this host. The VMs keep running, and Liveset manages them again when it next starts here.";
     static final String UNSTOPPABLE = "The watchdog cannot be stopped, so the host stays in the pool. Check whether its"
             + " driver was loaded with nowayout.";
     static final String VM_ARRIVED =

@@ -19,7 +19,7 @@ final class ForcedLeave {
                 RuleBranch.LEAVES_INVALID_POOL,
                 Code.INVALID_POOL_STATE,
                 "The pool was declared invalid, so this host stopped.",
-                "The pool was declared invalid, but protected VMs run on this host; it stops once they are shut down."),
+                "The pool was declared invalid, which tells Liveset to stop on every host. It stops here once this host's protected VMs are shut down."),
         EXCLUDED(
                 RuleBranch.LEAVES_EXCLUDED,
                 Code.EXCLUDED_SET_WHILE_RUNNING,

@@ -135,7 +135,9 @@ public final class EmbedderCalls {
         if (overdue.getAsBoolean()) {
             end.accept(new VmNotStartedException("this host was paused past its watchdog's deadline"));
         } else if (vm.unmirroredHost() >= 0 && vm.unmirroredHost() != permit.host()) {
-            end.accept(new VmNotStartedException("only another host knows its latest disks; it could lose writes"));
+            end.accept(
+                    new VmNotStartedException(
+                            "its disks have changed on another host, which has not shared the new definition, so a start here could lose writes"));
         } else {
             hypervisor.start(vm, permit, () -> onRunning(vm.vm()), end);
         }

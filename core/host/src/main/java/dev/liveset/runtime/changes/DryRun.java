@@ -110,7 +110,7 @@ final class DryRun {
                         method -> method.getName().equals("takeUp") && method.getDeclaringClass() != Watchdog.class)) {
             throw new LivesetException(
                     LivesetException.Code.WATCHDOG_ERROR,
-                    "The next agent could not take over the running watchdog, which does not implement takeUp.");
+                    "This needs a restart of Liveset, which would be unable to take over the running watchdog: its class does not implement takeUp.");
         }
     }
 

@@ -169,7 +169,7 @@ final class NewDisk {
         return refusal(
                 offer.from() == self
                         ? "It has never read the whole statefile since Liveset started there, so it cannot copy it; run the command on a host that has been up for longer."
-                        : "Its agent has never read its own part of the statefile.");
+                        : "It has never read its own part of the statefile since Liveset started there.");
     }
 
     private void leave(PoolConfig next) {

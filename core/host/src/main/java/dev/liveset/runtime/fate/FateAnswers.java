@@ -109,7 +109,7 @@ public final class FateAnswers {
 
         return switch (finding.reason()) {
             case MEMBER -> name + " is a member of the liveset and is responding.";
-            case SAME_BOOT -> name + " is a member of the liveset. Its agent was restarted without a reboot.";
+            case SAME_BOOT -> name + " is a member of the liveset. Liveset was restarted there without a reboot.";
             case WATCHDOG -> name + " had an armed watchdog, and was silent until that watchdog must have reset it.";
             case REBOOTED -> "The machine of " + name + " has rebooted since.";
             case POWERED_OFF -> "A power fencer switched " + name + " off, and it was silent afterwards.";

@@ -59,7 +59,7 @@ public final class PlannedRestart implements Procedure {
         } else if (last == Step.Plain.RECLAIM_MASTER) {
             return Step.refused(refusal);
         } else if (last instanceof Step.HandOver && answer.status() != Status.REFUSED) {
-            return Step.unknown("The agent was told to stop, but has not ended yet. Start the next process now.");
+            return Step.unknown("Liveset was told to stop, but has not ended yet. Start the next process now.");
         } else if (stage == Situation.Stage.PARKED) {
             return finish(new Step.HandOver(Occasion.NEEDED));
         } else if (stage.hasNoAgent() && !stage.isBlind()) {

@@ -36,8 +36,8 @@ final class NewestIncarnations {
                     fate.host(),
                     seen.incarnation,
                     Fate.Kind.UNKNOWN,
-                    "The answer is outdated: it is about an earlier run of the host, incarnation " + fate.incarnation()
-                            + ".");
+                    "It is unknown whether the host is fenced, because the pool's answer is about an earlier run of that host, incarnation "
+                            + fate.incarnation() + ".");
         }
         hosts.put(fate.host(), new Seen(fate.incarnation(), nowNanos));
         return fate;

@@ -119,7 +119,7 @@ public final class OutageForecast {
 
     private String describe(String victims) {
         String limit = "about " + (limitNanos + SECOND / 2) / SECOND + " s";
-        String loss = victims + " out of the pool (with a reset only where a watchdog is armed)";
+        String loss = victims + " out of the pool (a host is also reset if its watchdog is armed)";
         String what = isInOutage
                 ? "After " + limit + " without the statefile, "
                         + (isSpared ? "the outage takes " + loss : "the watchdog resets " + victims)

@@ -256,7 +256,7 @@ public final class AgentStart {
         Manifest last = former.manifest();
         if (settings.goesOn() && last.incarnation() != settings.incarnation()) {
             refusal =
-                    "This agent cannot take over, because the statefile does not have the previous agent's list of VMs. The watchdog will reset the machine.";
+                    "This process cannot take over, because the statefile does not have the previous process's list of VMs. The watchdog will reset the machine.";
             return null;
         }
         if (!settings.goesOn() && last.incarnation() >= settings.incarnation()) {
@@ -268,7 +268,7 @@ public final class AgentStart {
         boolean sameBoot = last.incarnation() > 0 && last.sameBoot(settings.bootIdHigh(), settings.bootIdLow());
         if (sameBoot && last.armed() && !settings.goesOn()) {
             refusal =
-                    "The former agent of this host ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.";
+                    "The previous Liveset process ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.";
             return RuleBranch.E8_REFUSED_DIED_ARMED;
         }
         Manifest remembered = settings.highWater().manifest();

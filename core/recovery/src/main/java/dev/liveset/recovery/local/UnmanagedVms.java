@@ -122,7 +122,7 @@ final class UnmanagedVms {
                     settings.self(),
                     other,
                     "VM " + vm + " runs on " + settings.name(other) + " and was also started on "
-                            + settings.name(settings.self()) + " before this host's agent ran; that second copy is"
+                            + settings.name(settings.self()) + " before Liveset ran there; that second copy is"
                             + " stopped. Both may have written to its disks: check them, and switch off whatever starts"
                             + " VMs by itself when the machine boots."));
         }

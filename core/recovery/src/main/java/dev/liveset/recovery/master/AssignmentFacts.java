@@ -99,13 +99,14 @@ final class AssignmentFacts {
             Judgement judgement = applyRule(host, vm, view);
             String name = settings.name(host);
             if (judgement == Judgement.UNARMED) {
-                return "host " + name + " was last seen without an armed watchdog, so it may still run there; start"
-                        + " that host's agent, or confirm that " + name + " is off";
+                return "host " + name
+                        + " was last seen without an armed watchdog, so it may still run there; start Liveset there, or confirm that "
+                        + name + " is off";
             }
             if (judgement == Judgement.UNKNOWN
                     && (regionCache.isRolledBack(host) || isRolledBackForOthers(host, view))) {
                 return "the statefile was restored or has lost writes, so it is unknown what runs on host " + name
-                        + "; start that host's agent, or confirm that " + name + " is off";
+                        + "; start Liveset there, or confirm that " + name + " is off";
             }
         }
         return null;
