@@ -276,7 +276,7 @@ public final class PoolSteps {
         }
         return next.timings().drift() == next.edition().others().drift()
                 ? null
-                : "The clock drift of a running pool cannot be changed; keep it as it is.";
+                : "The new timings allow for a different clock drift. That setting cannot be changed while the pool runs; keep the current value.";
     }
 
     private static boolean waitsFor(PoolConfig pool, Timings lived) {

@@ -56,7 +56,7 @@ public record PlannerVm(
         }
         if (incomingHost != NO_HOST && host == NO_HOST) {
             throw new IllegalArgumentException(
-                    "VM " + name + " migrates but runs nowhere; give its source as the host");
+                    "VM " + name + " has an incomingHost but no host; give its source as the host");
         }
         if (incomingHost != NO_HOST && incomingHost == host) {
             throw new IllegalArgumentException(

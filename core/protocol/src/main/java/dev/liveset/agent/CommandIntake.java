@@ -21,7 +21,7 @@ import java.util.List;
 final class CommandIntake implements Command.Taker {
     private static final String VMS_RUN_HERE = "Protected VMs run on this host; move or shut them down first.";
     private static final String VMS_RUN =
-            "Protected VMs run on this host; move or shut them down first. Stopping the host a second time fences it.";
+            "Protected VMs run on this host; move or shut them down first. Forcing the host to leave resets the machine.";
 
     private final AgentParts parts;
     private final Lifecycle lifecycle;

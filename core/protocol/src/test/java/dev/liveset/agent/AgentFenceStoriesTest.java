@@ -281,7 +281,7 @@ class AgentFenceStoriesTest {
     void shouldOfferAFenceOnlyWhileItsWatchdogIsArmed() {
         runAVm(1);
         CommandResult armed = command(1, new Command.Leave(false)).result();
-        assertTrue(armed.sentence().endsWith("Stopping the host a second time fences it."), armed::sentence);
+        assertTrue(armed.sentence().endsWith("Forcing the host to leave resets the machine."), armed::sentence);
         pool.step(1, new Event.CommandGiven(77, new Command.Disarm()));
         pool.run(5 * SECOND);
         assertFalse(pool.agents[1].status().armed());

@@ -91,7 +91,10 @@ public final class KernelReservation implements DiskReservation {
 
     private ReservationReport call(String what, long request, Consumer<ByteBuffer> argument) {
         if (isPartOfDisk()) {
-            return report(Status.UNSUPPORTED, what, "not tried on a partition, because it would cover the whole disk");
+            return report(
+                    Status.UNSUPPORTED,
+                    what,
+                    "not tried on a partition, because a reservation would cover the whole disk");
         }
         // Open read-only. Otherwise programs that watch the device for writers would rescan it every time.
         int fd = Libc.open(device.toString(), Libc.O_NONBLOCK | Libc.O_CLOEXEC, 0);

@@ -62,12 +62,13 @@ public final class WatchdogModules {
                 && (drill == null
                         || !hasLine("(" + drilled + ")", root, drill.toString().substring(1)))) {
             if (hasLine("blacklist\\s+" + module, root, "etc/modprobe.d", "lib/modprobe.d", "usr/lib/modprobe.d")) {
-                findings.add(Finding.problem(
-                        "The " + module + " module is blacklisted, so it is not loaded at boot.",
-                        drill == null
-                                ? "Run the watchdog's drill, and configure the host with the file that the drill writes; Liveset then loads the module."
-                                : "Liveset loads it if the record of its drill is in " + drill
-                                        + ". Copy the record there, or run the drill."));
+                findings.add(
+                        Finding.problem(
+                                "The " + module + " module is blacklisted, so it is not loaded at boot.",
+                                drill == null
+                                        ? "Run the watchdog's drill, and configure the host with the file that the drill writes; Liveset then loads the module."
+                                        : "Liveset loads the module itself if the file " + drill
+                                                + " names it. The watchdog's drill writes that file, so run the drill, or copy the file of this host's earlier drill there."));
             } else if (List.of(SOFTWARE_MODULE, XEN_MODULE).contains(module)
                     && !hasLine(module, root, "etc/modules-load.d", "etc/modules")) {
                 findings.add(Finding.problem(

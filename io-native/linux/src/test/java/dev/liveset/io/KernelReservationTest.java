@@ -24,7 +24,7 @@ class KernelReservationTest {
     @Test
     void shouldNotReserveTheDiskBelowAPartOfIt() throws Exception {
         Path known = Files.createDirectories(devices.resolve(SameDevice.number(ZERO)));
-        String part = "not tried on a partition, because it would cover the whole disk";
+        String part = "not tried on a partition, because a reservation would cover the whole disk";
         Files.createFile(known.resolve("partition"));
         assertAnswer(part);
         Files.delete(known.resolve("partition"));

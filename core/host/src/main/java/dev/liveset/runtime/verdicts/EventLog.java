@@ -54,7 +54,8 @@ public final class EventLog {
 
     private void tell(PoolStatus status) {
         String picture = "Phase " + status.phase() + ", pool " + status.poolState() + ", liveset "
-                + names(status.liveset()) + ", heartbeats of " + names(status.hbdomain()) + ", statefile of "
+                + names(status.liveset()) + ", heard on the network " + names(status.hbdomain())
+                + ", seen on the statefile "
                 + names(status.sfdomain()) + (status.sr2() ? ", survival rule 2" : "") + ", master "
                 + (status.master() < 0 ? "none" : name(status.master()))
                 + (status.armed() ? ", armed." : ", not armed.");
