@@ -532,6 +532,32 @@ class PlannedWorkTest {
         assertTrue(needsAbsentHost());
     }
 
+    @Test
+    void shouldPageNobodyForAnOrderedStartThatWaitsForItsGroup() {
+        begin(3);
+        start("db", 1, "h2", "delay=40s");
+        start("web", 1, "h3", "order=1");
+
+        assertFalse(told("web").contains("Problem"), told("web"));
+    }
+
+    @Test
+    void shouldBringAVmBackToAHostOnWhichItHadFailedEarlier() {
+        begin(2);
+        pool.play("refuse-vm 1 h1 for 20").play("refuse-vm 1 h2 for 20");
+        UUID db = SimAction.vm(1).uuid();
+        vms.put("db", db);
+        done(operations().add(db, "db", 1024, Map.of()));
+        done(operations().start(db).done(Duration.ofMinutes(5)));
+        done(operations().migrate(db, host("h2")).done());
+        done(operations().beginMaintenance(host("h2")));
+        done(operations().awaitMaintenance(host("h2")));
+
+        bringBack("h2");
+
+        assertEquals("h2", at("db"));
+    }
+
     private boolean needsAbsentHost() {
         return pool.await(pool.member("h1").view()).problems().stream()
                 .anyMatch(problem -> problem.code() == Problem.Code.VM_NEEDS_ABSENT_HOST);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.HostFailure;
+import dev.liveset.member.PaperViews;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.sim.TestPool;
@@ -38,5 +39,17 @@ class ProblemTextTest {
         HostFailure failure = new HostFailure("h2", VerdictCode.RULE2_BROKEN, 0, "");
 
         assertEquals("liveset ha policy majority", ProblemText.command(failure.code(), failure.advice()));
+    }
+
+    @Test
+    void shouldNotPutTheNameOfAHostIntoACommandForAVm() {
+        try (TestPool pool = TestPool.of(2)) {
+            Problem problem = PaperViews.problem(
+                    Problem.Code.HOST_CANNOT_DRAIN, "win cannot migrate; set maintenance=restart for it.");
+
+            assertEquals(
+                    "Check it: liveset host on HOST",
+                    ProblemText.toDo(problem, pool.await(pool.member("h1").view())));
+        }
     }
 }

@@ -37,6 +37,8 @@ class HangingShareIT extends OperatorStory {
         String named = "the share " + isos + " does not answer";
         assertHas(pair.ask("h1", "status").text(), named);
         assertHas(doctor("h1", "medium:"), named);
+        pair.type("h1", "mkdir moved && sed 's|^domains *=.*|domains = " + isos + "|' h1.conf >moved/h1.conf");
+        assertHas(pair.attempt("h1", "(cd moved && liveset doctor --here)"), "cannot be read, because " + named);
 
         pair.type("h2", "truncate -s 1M images/beside");
         define("h2", "db", drive("disk", pair.images() + "/beside", "vdb"));

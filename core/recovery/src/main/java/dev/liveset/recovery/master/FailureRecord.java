@@ -130,6 +130,10 @@ final class FailureRecord {
         exhausted = false;
     }
 
+    void forgetOutageOn(int host) {
+        outages.remove(HostSet.of(host));
+    }
+
     void forgetMoves() {
         moves.clear();
     }

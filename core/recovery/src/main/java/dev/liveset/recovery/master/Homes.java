@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
@@ -31,6 +32,7 @@ final class Homes {
     private final RecoverySettings settings;
     private final MasterTable table;
     private final AssignmentFacts assignmentFacts;
+    private final FailureRecords failures;
     private final WakeTime wake;
     private final Map<VmId, Long> notedNanos = new HashMap<>();
 
@@ -39,7 +41,13 @@ final class Homes {
 
     private long changedNanos;
 
-    Homes(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts, WakeTime wake) {
+    Homes(
+            RecoverySettings settings,
+            MasterTable table,
+            AssignmentFacts assignmentFacts,
+            FailureRecords failures,
+            WakeTime wake) {
+        this.failures = failures;
         this.settings = settings;
         this.table = table;
         this.assignmentFacts = assignmentFacts;
@@ -103,9 +111,19 @@ final class Homes {
                 int host = source < 0 ? record.assignment().host() : source;
                 if (HostSet.contains(hosts, host)) {
                     table.note(VmNote.HOME, record.vm(), Integer.toString(host));
+                    if (returns && worksWhereItIs(record, view)) {
+                        // An earlier failure there, as in a storage outage or a restore, must not keep it from
+                        // returning.
+                        failures.of(record.vm()).forgetOutageOn(host);
+                    }
                 }
             }
         }
+    }
+
+    private boolean worksWhereItIs(VmRecord record, RecoveryView view) {
+        return assignmentFacts.runsAsAssigned(record, view)
+                && assignmentFacts.assignedClaim(record, view).problem() == Claim.Problem.NONE;
     }
 
     private boolean isOver(VmRecord record, RecoveryView view) {

@@ -85,7 +85,7 @@ public final class MasterRole {
         scheduler = new MoveScheduler(settings, table, assignmentFacts, model, wake);
         starts = new RestartPacer(table, assignmentFacts, needs, failures, wake);
         moves = new MoveDriver(settings, rules, table, assignmentFacts, failures, starts);
-        homes = new Homes(settings, table, assignmentFacts, wake);
+        homes = new Homes(settings, table, assignmentFacts, failures, wake);
         restarts = new RestartPlanner(
                 settings, planning, table, assignmentFacts, needs, model, starts, scheduler, homes, failures);
         overcommit = new OvercommitWatch(planning, table, model, regionCache, own, wake);

@@ -168,7 +168,7 @@ final class PoolVerbs {
             }
         }
         long running = view.vms().stream()
-                .filter(vm -> vm.state() == VmView.State.RUNNING)
+                .filter(vm -> vm.state() == VmView.State.RUNNING || vm.state() == VmView.State.MIGRATING)
                 .count();
         parts.add(
                 view.knowsVmStates()

@@ -53,6 +53,9 @@ public final class Checkup {
     private volatile String name;
     private List<Check> first;
 
+    /** Present if the share of the definitions hangs, so that nearly every check would. */
+    private Optional<Finding> hang = Optional.empty();
+
     public Checkup(Path config) {
         settings = Settings.read(config);
         file = HostFile.pool(config);
@@ -66,6 +69,9 @@ public final class Checkup {
      */
     public Reply run() throws InterruptedException {
         List<String> others = otherHosts();
+        if (hang.isPresent()) {
+            return report(Set.of(hang.get()));
+        }
         List<Check> checks = new ArrayList<>(first);
         checks.add(check("the watchdog", this::watchdog));
         if (settings.get("domains").isPresent()) {
@@ -87,6 +93,10 @@ public final class Checkup {
         for (Check check : checks) {
             findings.addAll(check.await());
         }
+        return report(findings);
+    }
+
+    private Reply report(Set<Finding> findings) {
         StringBuilder text = new StringBuilder(name + "\n");
         for (Finding finding : findings) {
             String level =
@@ -103,7 +113,10 @@ public final class Checkup {
     /** Returns the names of the other hosts. The first call checks the statefile and the daemon to learn them. */
     public List<String> otherHosts() throws InterruptedException {
         if (first == null) {
-            first = List.of(check("the statefile", this::statefile), check("the daemon", this::daemon));
+            hang = settings.get("domains").flatMap(any -> LibvirtChecks.hangingShare(settings.domains()));
+            first = hang.isPresent()
+                    ? List.of()
+                    : List.of(check("the statefile", this::statefile), check("the daemon", this::daemon));
             for (Check check : first) {
                 check.await();
             }

@@ -46,7 +46,7 @@ public final class ProblemText {
     /** The advice. A command comes last, so that it can be copied. */
     public static String toDo(Problem problem, PoolView view) {
         String remedy = Remedies.commandFor(problem.message(), problem.subject());
-        if (!remedy.isEmpty()) {
+        if (!remedy.isEmpty() && problem.vm().isPresent()) {
             return problem.advice() + remedy;
         }
         String command = command(problem, view);

@@ -6,6 +6,7 @@ import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.checks.StartHook;
 import dev.liveset.io.libvirt.checks.TpmEmulator;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
+import dev.liveset.io.libvirt.files.Shares;
 import dev.liveset.runtime.files.SystemdUnits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,18 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class LibvirtChecks {
     private LibvirtChecks() {}
+
+    /** Returns a problem if the path is on a share that does not answer. It waits a few seconds at most. */
+    public static Optional<Finding> hangingShare(Path path) {
+        try {
+            Shares.requireAnswers(List.of(path));
+            return Optional.empty();
+        } catch (Shares.HangException e) {
+            return Optional.of(Finding.problem(
+                    path + " cannot be read, because " + e.getMessage() + ".",
+                    "Repair its server or its mount, and check again."));
+        }
+    }
 
     /** Returns whether this host can use the shared directory of definitions, and adds a finding if not. */
     public static boolean definitions(Path directory, List<Finding> findings) {
