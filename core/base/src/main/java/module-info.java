@@ -5,7 +5,6 @@ module dev.liveset.base {
 
     exports dev.liveset;
     exports dev.liveset.answers to
-            dev.liveset.linux,
             dev.liveset.codec,
             dev.liveset.recovery,
             dev.liveset.protocol,

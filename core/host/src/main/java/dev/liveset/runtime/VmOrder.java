@@ -57,7 +57,8 @@ public final class VmOrder {
 
     /**
      * Returns a future that completes with {@code DONE} when the command is durable. From then on, the pool carries out
-     * the command even if this host fails.
+     * the command even if this host fails. A migration may still fail, or be dropped while it waits for its turn, so
+     * check {@link #done} too.
      */
     public CompletableFuture<CommandResult> written() {
         return written.copy();

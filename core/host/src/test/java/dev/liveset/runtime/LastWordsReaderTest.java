@@ -126,8 +126,8 @@ class LastWordsReaderTest {
     @Test
     void shouldTellItsOwnAfterTheRebootWhenTheStateDirectoryLostThem() throws Exception {
         VerdictRecorder news = new VerdictRecorder(pool, 0, verdictStore);
-        news.started(7);
-        news.started(8);
+        news.started(7, false);
+        news.started(8, false);
         assertEquals(List.of(VerdictCode.STARTED, VerdictCode.NO_LAST_WORDS, VerdictCode.STARTED), codes(0));
         lookFor(0, 0, 7);
         assertEquals(List.of(VerdictCode.STARTED, VerdictCode.STATEFILE_LOST, VerdictCode.STARTED), codes(0));
@@ -136,16 +136,16 @@ class LastWordsReaderTest {
     @Test
     void shouldNotTellItsOwnTwice() throws Exception {
         VerdictRecorder news = new VerdictRecorder(pool, 0, verdictStore);
-        news.started(7);
+        news.started(7, false);
         news.stopped(null, "it left");
-        news.started(8);
+        news.started(8, false);
         lookFor(0, 0, 7);
         assertEquals(List.of(VerdictCode.STARTED, VerdictCode.LEFT, VerdictCode.STARTED), codes(0));
     }
 
     @Test
     void shouldTellItsOwnWhenTheStateDirectoryHasNothingAtAll() throws Exception {
-        new VerdictRecorder(pool, 0, verdictStore).started(8);
+        new VerdictRecorder(pool, 0, verdictStore).started(8, false);
         lookFor(0, 0, 7);
         assertEquals(List.of(VerdictCode.STARTED, VerdictCode.STATEFILE_LOST), codes(0));
     }

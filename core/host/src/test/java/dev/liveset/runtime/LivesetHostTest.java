@@ -262,7 +262,7 @@ class LivesetHostTest {
         BoundedLog log = new BoundedLog("Lab", "lab1");
         StateDirectory files = StateDirectory.open(directory);
         VerdictStore next = VerdictStoreTest.verdictStore(files, List.of(SELF), log);
-        new VerdictRecorder(pool, 0, next).started(2);
+        new VerdictRecorder(pool, 0, next).started(2, false);
         List<VerdictCode> codes =
                 next.about(0).stream().map(told -> told.verdict().code()).toList();
         next.close();
@@ -278,15 +278,15 @@ class LivesetHostTest {
         StateDirectory files = StateDirectory.open(directory);
         VerdictStore verdictStore = VerdictStoreTest.verdictStore(files, 1, log);
         VerdictRecorder news = new VerdictRecorder(pool, 0, verdictStore);
-        news.started(1);
-        news.started(2);
+        news.started(1, false);
+        news.started(2, false);
         assertEquals(
                 List.of(VerdictCode.STARTED, VerdictCode.NO_LAST_WORDS, VerdictCode.STARTED),
                 verdictStore.about(0).stream()
                         .map(told -> told.verdict().code())
                         .toList());
         news.stopped(null, "it left");
-        news.started(3);
+        news.started(3, false);
         assertEquals(VerdictCode.LEFT, verdictStore.about(0).get(1).verdict().code());
         verdictStore.close();
         log.close();

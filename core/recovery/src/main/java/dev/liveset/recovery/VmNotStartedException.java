@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.answers.Refusal;
 import java.io.IOException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -40,6 +41,17 @@ public final class VmNotStartedException extends IOException {
         VmNotStartedException failure = new VmNotStartedException("a disk is locked: " + detail);
         failure.locked = true;
         return failure;
+    }
+
+    /**
+     * Returns the exception for a start that is refused because the VM's data may be outdated, as after a restore. The
+     * command then has {@link dev.liveset.Reason#OUTDATED_DATA}. Do not throw it if {@link VmRecord#startsAnyway} is true.
+     *
+     * @param summary a few words, such as "its disks may be an old copy"
+     * @param details what was found; other hosts may get only the beginning of it
+     */
+    public static VmNotStartedException outdatedData(String summary, String details) {
+        return new VmNotStartedException(Refusal.OUTDATED_DATA.of(summary) + ". Details: " + details);
     }
 
     /** Returns whether this comes from {@link #diskLocked}, or quotes a lock error from QEMU or virtlockd. */

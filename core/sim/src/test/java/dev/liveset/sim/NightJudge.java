@@ -101,7 +101,11 @@ final class NightJudge extends Checker {
             boolean isFalseAlert = event instanceof JournalEvent.ProblemEvent told
                     && told.problem().isAlert()
                     && !TRUE_ALERTS.contains(told.problem().code());
-            require(!isFalseAlert && event.type() != JournalEvent.Type.HOST_FAILED, "false event: " + event);
+            require(
+                    !isFalseAlert
+                            && event.type() != JournalEvent.Type.HOST_FAILED
+                            && !event.message().contains("came back after"),
+                    "false event: " + event);
         }
     }
 

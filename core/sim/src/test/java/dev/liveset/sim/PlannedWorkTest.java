@@ -558,6 +558,52 @@ class PlannedWorkTest {
         assertEquals("h2", at("db"));
     }
 
+    @Test
+    void shouldDropAWaitingMoveThatAFailoverHasMadeBreakItsGroup() {
+        begin(3);
+        start("x", 1, "h1");
+        start("y", 1, "h1");
+        start("a", 1, "h1", "group=1", "apart=always");
+        pool.play("migration-time 60000");
+        vms.values().forEach(vm -> done(operations().migrate(vm, host("h2")).written()));
+        start("b", 1, "h3", "group=1", "apart=always");
+
+        pool.play("power-off h3");
+        pass(240);
+
+        assertEquals(List.of("h1", "h2"), List.of(at("a"), at("b")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"migrate", "restart", "stop"})
+    void shouldMigrateToAnotherHostIfTheDestinationOfADrainDies(String allowed) {
+        begin(3);
+        start("db", 1, "h3", "prefer=h2", "maintenance=" + allowed);
+        pool.play("migration-time 100000");
+        done(operations().beginMaintenance(host("h3")));
+        pass(15);
+
+        pool.play("power-off h2");
+        done(operations().awaitMaintenance(host("h3")));
+
+        assertEquals("h1", at("db"));
+        pool.play("expect-starts 1 1");
+    }
+
+    @Test
+    void shouldAskForTheLostDestinationOfAVmThatIsGoneFromItsSource() {
+        orderMigrations(1, 100);
+        pool.play("power-off h2");
+        pass(40);
+        pool.play("halt-vm 1");
+        pass(120);
+        assertTrue(told("vm0").contains("has lost its destination"), told("vm0"));
+
+        done(operations().confirmOff(host("h2")));
+
+        pool.runUntil(() -> pool.runningCount() == 1);
+    }
+
     private boolean needsAbsentHost() {
         return pool.await(pool.member("h1").view()).problems().stream()
                 .anyMatch(problem -> problem.code() == Problem.Code.VM_NEEDS_ABSENT_HOST);

@@ -53,8 +53,9 @@ class StartAnywayTest {
         @Override
         public void start(VmRecord vm, Permit permit) throws IOException {
             if (isBroken || isOutdated && !vm.startsAnyway()) {
-                throw new VmNotStartedException(
-                        isBroken ? "refused" : "it was restored. Repair that, or start the VM anyway");
+                throw isBroken
+                        ? new VmNotStartedException("refused")
+                        : VmNotStartedException.outdatedData("its disks may be outdated", "it was restored");
             }
             starts.add(host.name());
             host.startVm(vm.vm().uuid());

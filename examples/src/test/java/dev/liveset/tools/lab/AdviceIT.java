@@ -239,8 +239,8 @@ class AdviceIT extends OperatorStory {
         define("h1", "early", "");
         pair.type(
                 "h1",
-                "virsh start --paused early && virsh managedsave early && virsh dumpxml early >" + pair.definitions()
-                        + "/$(virsh domuuid early).xml");
+                "virsh start --paused early && virsh managedsave early && virsh dumpxml early >"
+                        + pair.machines.definitions() + "/$(virsh domuuid early).xml");
         order("vm add early 16MiB hosts=h1");
 
         follow("h1", refusal("early"));

@@ -148,6 +148,8 @@ public record VmGoal(VmId vm, Kind kind, int to, int from) {
         String destination = ". Host " + name(to, pool);
         if (hasSourceFailed(status)) {
             return ". Host " + name(from, pool) + " has failed";
+        } else if (from >= 0 && !HostSet.contains(status.liveset(), from)) {
+            return ". Host " + name(from, pool) + " has left the pool";
         } else if (status.table().intent().isDraining(to)) {
             return destination + " is in maintenance or about to reboot";
         } else if (!HostSet.contains(status.liveset(), to)) {

@@ -4,6 +4,7 @@ import dev.liveset.IoReason;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.HighWaterCodec;
 import dev.liveset.recovery.HighWaterMark;
+import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
@@ -105,5 +106,14 @@ public final class HighWaterFile implements AutoCloseable {
     private void warn(String how, IOException e) {
         log.warn("The file " + files.path(FILE) + " cannot be " + how + " (" + IoReason.of(e)
                 + "), so this host may not notice a statefile that was restored from a snapshot.");
+    }
+
+    /** Whether the last that this host remembers is its clean departure for a maintenance. */
+    public boolean hasLeftForMaintenance() {
+        Manifest last = mark().manifest();
+        return last != null
+                && !last.armed()
+                && !last.mayClaim()
+                && mark().table().intent().isInMaintenance(last.host());
     }
 }

@@ -38,8 +38,12 @@ public final class VerdictRecorder {
         vms = new VmHistory(verdictStore::wallClockMillis);
     }
 
-    /** Records the start of an incarnation. Also records it if the previous one left no verdict about its end. */
-    public void started(long incarnation) {
+    /**
+     * Records the start of an incarnation. Also records it if the previous one left no verdict about its end.
+     *
+     * @param wasInMaintenance whether the previous one only waited outside the pool, where it may be switched off at any time
+     */
+    public void started(long incarnation, boolean wasInMaintenance) {
         boolean open = false;
         for (StoredVerdict told : verdictStore.about(self)) {
             if (told.toldBy() == self && told.verdict().code().endsLife()) {
@@ -50,7 +54,7 @@ public final class VerdictRecorder {
                 break;
             }
         }
-        if (open) {
+        if (open && !wasInMaintenance) {
             add(VerdictCode.NO_LAST_WORDS, self, new Evidence(name(self), "was not heard of until it started again"));
         }
         add(VerdictCode.STARTED, self, new Evidence(name(self), "has incarnation " + incarnation));

@@ -38,13 +38,9 @@ public final class Occupancy {
         PlannerVm moving = pool.vm(vm);
         return hosts[vm] != to
                 && pool.host(to).enabled()
-                && hasMemory(vm, to)
+                && freeMib[to] >= moving.memoryMib()
                 && (moving.allowedHosts() == null || moving.allowedHosts().get(to))
                 && !meetsItsGroup(vm, to);
-    }
-
-    public boolean hasMemory(int vm, int to) {
-        return freeMib[to] >= pool.vm(vm).memoryMib();
     }
 
     private boolean meetsItsGroup(int vm, int to) {

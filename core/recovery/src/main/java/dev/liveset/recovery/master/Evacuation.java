@@ -12,6 +12,7 @@ import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PlacementRules;
@@ -327,6 +328,11 @@ final class Evacuation {
             stays(record);
             return false;
         }
+        if (isStillMigrating(record, view)) {
+            attempt.sinceNanos = view.nowNanos;
+            wake.at(view.nowNanos + SETTLE_NANOS / 2);
+            return false;
+        }
         if (!assignmentFacts.isMovable(record, view)) {
             if (view.nowNanos - attempt.sinceNanos >= SETTLE_NANOS) {
                 stays(record);
@@ -346,6 +352,16 @@ final class Evacuation {
             failures.of(record.vm()).renew(true, view.nowNanos, wake);
         }
         return true;
+    }
+
+    /** Whether the source is still in a migration that was called off. It takes the new permit when that call has ended. */
+    private boolean isStillMigrating(VmRecord record, RecoveryView view) {
+        Claim claim = assignmentFacts.assignedClaim(record, view);
+        return claim != null
+                && claim.state() == ClaimState.RUNNING
+                && claim.permit().epoch() > 0
+                && !claim.permit().equals(record.assignment())
+                && assignmentFacts.answer(record) == null;
     }
 
     private void onNotMoved(VmRecord record, Attempt attempt, RecoveryView view) {

@@ -248,9 +248,9 @@ final class MoveScheduler {
                     || !assignmentFacts.isMovable(record, view)) {
                 drop(record, view);
             } else if (hasTurn(record, to)) {
-                // A failover may have taken the room meanwhile, or a VM may have grown.
+                // Meanwhile, a failover may have taken the room, or brought a VM of the same group there.
                 room = room == null ? new Occupancy(withoutOrders(model.build(view, false))) : room;
-                if (room.hasMemory(table.placeOf(vm), to)) {
+                if (room.canMove(table.placeOf(vm), to)) {
                     room.reserve(table.placeOf(vm), to);
                     begin(record, to, view);
                 } else {

@@ -1,10 +1,10 @@
 package dev.liveset.io.libvirt.files;
 
 import dev.liveset.VmId;
-import dev.liveset.answers.Refusal;
 import dev.liveset.io.libvirt.StartProblem;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.recovery.VmNotStartedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -219,9 +219,9 @@ public final class DataVerdict {
     }
 
     /** Throws unless the data is sound. */
-    public void enforce() throws StartRefusal {
+    public void enforce() throws VmNotStartedException {
         if (!isSound()) {
-            throw new StartRefusal(Refusal.OUTDATED_DATA.of(doubts.get(0).subject.summary), details());
+            throw VmNotStartedException.outdatedData(doubts.get(0).subject.summary, details());
         }
     }
 }

@@ -10,10 +10,6 @@ public final class StartRefusal extends IOException {
     private static final long serialVersionUID = 1L;
 
     public StartRefusal(String summary, String remedy, String details) {
-        this(summary + ". " + remedy, details);
-    }
-
-    StartRefusal(String summaryAndRemedy, String details) {
-        super(summaryAndRemedy + ". Details: " + details);
+        super(summary + ". " + remedy + ". Details: " + details);
     }
 }
