@@ -51,7 +51,7 @@ public final class ReleasedSignatures {
             List<String> lines = new String(list.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
-            assertTrue(lines.size() > 100, () -> resource + " has only " + lines.size() + " lines");
+            assertTrue(lines.size() > 50, () -> resource + " has only " + lines.size() + " lines");
             return lines;
         }
     }

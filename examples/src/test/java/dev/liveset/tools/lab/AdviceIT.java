@@ -242,6 +242,12 @@ class AdviceIT extends OperatorStory {
                 "virsh start --paused early && virsh managedsave early && virsh dumpxml early >"
                         + pair.machines.definitions() + "/$(virsh domuuid early).xml");
         order("vm add early 16MiB hosts=h1");
+        // The host's last listing may still show that run. The pool then takes the save for the answer to the first
+        // start.
+        await("a start is tried", () -> {
+            order("vm start early");
+            return pair.ask("h2", "vm show early").text().contains("it failed to start");
+        });
 
         follow("h1", refusal("early"));
 
