@@ -47,7 +47,7 @@ public final class VmNotStartedException extends IOException {
      * Returns the exception for a start that is refused because the VM's data may be outdated, as after a restore. The
      * command then has {@link dev.liveset.Reason#OUTDATED_DATA}. Do not throw it if {@link VmRecord#startsAnyway} is true.
      *
-     * @param summary a few words, such as "its disks may be an old copy"
+     * @param summary a few words, such as "its disks may be an old copy"; with more than 100 bytes, the reason may be lost
      * @param details what was found; other hosts may get only the beginning of it
      */
     public static VmNotStartedException outdatedData(String summary, String details) {

@@ -597,11 +597,24 @@ class PlannedWorkTest {
         pass(40);
         pool.play("halt-vm 1");
         pass(120);
-        assertTrue(told("vm0").contains("has lost its destination"), told("vm0"));
+        assertTrue(told("vm0").contains("may have migrated to h2"), told("vm0"));
 
         done(operations().confirmOff(host("h2")));
 
         pool.runUntil(() -> pool.runningCount() == 1);
+    }
+
+    @Test
+    void shouldLetAWaitingMoveFollowAVmOfItsGroupThatIsLeaving() {
+        orderMigrations(2, 20);
+        start("a", 1, "h3", "group=1", "apart=always");
+        start("b", 1, "h2", "group=1", "apart=always");
+        pool.play("migration-time 60000");
+        done(operations().migrate(vms.get("b"), host("h4")).written());
+
+        done(operations().migrate(vms.get("a"), host("h2")).done());
+
+        assertEquals(List.of("h2", "h4"), List.of(at("a"), at("b")));
     }
 
     private boolean needsAbsentHost() {

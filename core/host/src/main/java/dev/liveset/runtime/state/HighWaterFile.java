@@ -114,6 +114,7 @@ public final class HighWaterFile implements AutoCloseable {
         return last != null
                 && !last.armed()
                 && !last.mayClaim()
+                && last.claims().isEmpty()
                 && mark().table().intent().isInMaintenance(last.host());
     }
 }

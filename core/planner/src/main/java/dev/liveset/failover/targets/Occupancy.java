@@ -38,9 +38,13 @@ public final class Occupancy {
         PlannerVm moving = pool.vm(vm);
         return hosts[vm] != to
                 && pool.host(to).enabled()
-                && freeMib[to] >= moving.memoryMib()
                 && (moving.allowedHosts() == null || moving.allowedHosts().get(to))
-                && !meetsItsGroup(vm, to);
+                && fits(vm, to);
+    }
+
+    /** Whether the host has room for the VM, and has no VM that it must stay apart from. */
+    public boolean fits(int vm, int to) {
+        return freeMib[to] >= pool.vm(vm).memoryMib() && !meetsItsGroup(vm, to);
     }
 
     private boolean meetsItsGroup(int vm, int to) {

@@ -239,6 +239,7 @@ final class MoveScheduler {
     /** Begins the moves of commands whose turn has come, and drops those that have become impossible. */
     private void advanceOrders(RecoveryView view) {
         Occupancy room = null;
+        Occupancy later = null;
         for (VmId vm : List.copyOf(table.notes(VmNote.TO).keySet())) {
             VmRecord record = table.find(vm);
             int to = table.destinationOf(record);
@@ -249,11 +250,16 @@ final class MoveScheduler {
                 drop(record, view);
             } else if (hasTurn(record, to)) {
                 // Meanwhile, a failover may have taken the room, or brought a VM of the same group there.
-                room = room == null ? new Occupancy(withoutOrders(model.build(view, false))) : room;
-                if (room.canMove(table.placeOf(vm), to)) {
-                    room.reserve(table.placeOf(vm), to);
+                if (room == null) {
+                    PlannerPool pool = withoutOrders(model.build(view, false));
+                    room = new Occupancy(pool);
+                    later = new Occupancy(afterMoves(pool, view));
+                }
+                int place = table.placeOf(vm);
+                if (room.fits(place, to)) {
+                    room.reserve(place, to);
                     begin(record, to, view);
-                } else {
+                } else if (!later.fits(place, to)) {
                     drop(record, view);
                 }
             }

@@ -70,7 +70,11 @@ public final class Checkup {
     public Reply run() throws InterruptedException {
         List<String> others = otherHosts();
         if (hang.isPresent()) {
-            return report(Set.of(hang.get()));
+            return report(List.of(
+                    hang.get(),
+                    Finding.warning(
+                            "Nothing else was checked here, and hosts that the configuration file does not list were left out.",
+                            "")));
         }
         List<Check> checks = new ArrayList<>(first);
         checks.add(check("the watchdog", this::watchdog));
@@ -96,7 +100,7 @@ public final class Checkup {
         return report(findings);
     }
 
-    private Reply report(Set<Finding> findings) {
+    private Reply report(Collection<Finding> findings) {
         StringBuilder text = new StringBuilder(name + "\n");
         for (Finding finding : findings) {
             String level =
