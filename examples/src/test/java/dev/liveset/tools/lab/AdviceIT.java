@@ -245,7 +245,11 @@ class AdviceIT extends OperatorStory {
         // The host's last listing may still show that run. The pool then takes the save for the answer to the first
         // start.
         await("a start is tried", () -> {
-            order("vm start early");
+            if (order("vm export")
+                    .lines()
+                    .anyMatch(line -> line.endsWith("name=early") && line.contains("to-run=no"))) {
+                order("vm start early");
+            }
             return pair.ask("h2", "vm show early").text().contains("it failed to start");
         });
 
