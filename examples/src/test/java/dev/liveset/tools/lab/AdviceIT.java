@@ -242,18 +242,9 @@ class AdviceIT extends OperatorStory {
                 "virsh start --paused early && virsh managedsave early && virsh dumpxml early >"
                         + pair.machines.definitions() + "/$(virsh domuuid early).xml");
         order("vm add early 16MiB hosts=h1");
-        // The host's last listing may still show that run. The pool then takes the save for the answer to the first
-        // start.
-        await("a start is tried", () -> {
-            if (order("vm export")
-                    .lines()
-                    .anyMatch(line -> line.endsWith("name=early") && line.contains("to-run=no"))) {
-                order("vm start early");
-            }
-            return pair.ask("h2", "vm show early").text().contains("it failed to start");
-        });
+        await("the host warns", () -> order("why early").contains("managedsave-remove"));
 
-        follow("h1", refusal("early"));
+        follow("h1", order("why early"));
 
         start("early", "h1");
         stop("early");
