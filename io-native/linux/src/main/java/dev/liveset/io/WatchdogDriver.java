@@ -19,6 +19,7 @@ final class WatchdogDriver {
             "Software Watchdog", "softdog",
             "xen_wdt", "xen_wdt",
             "IPMI", "ipmi_watchdog",
+            "i6300ESB timer", "i6300esb",
             "iTCO_wdt", "iTCO_wdt",
             "wdat_wdt", "wdat_wdt",
             "SP5100 TCO timer", "sp5100_tco");

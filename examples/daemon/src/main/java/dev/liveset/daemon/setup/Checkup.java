@@ -216,7 +216,8 @@ public final class Checkup {
                 findings.add(Finding.warning(
                         "The fence agent for " + host.name()
                                 + " is not used, because it has passed no drill with that machine.",
-                        "Run it: " + ShellWords.command("power-drill", host.name())));
+                        "The drill CUTS THE POWER of that host, so run it while the host is in maintenance: "
+                                + ShellWords.command("power-drill", host.name(), "--cut-its-power")));
             }
         }
     }

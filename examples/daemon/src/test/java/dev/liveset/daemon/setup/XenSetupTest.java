@@ -135,6 +135,8 @@ class XenSetupTest {
         dom0.write("sys/class/watchdog/watchdog0/identity", "W83627HF Watchdog\n");
 
         assertTrue(WatchdogCheck.driver(root).get(0).what().contains("is unknown"));
+        dom0.write("sys/class/watchdog/watchdog0/identity", "i6300ESB timer\n");
+        assertEquals(List.of(), WatchdogCheck.driver(root));
     }
 
     @Test
