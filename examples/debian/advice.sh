@@ -1,6 +1,6 @@
-# The advice of doctor that needs a whole machine. The step breaks beta, and then types the commands that doctor prints.
+# The advice of doctor that needs a whole machine. The steps break beta, and then type the commands that doctor prints.
 
-examine() { remote beta "liveset doctor --here" </dev/null | tee "$RUN/doctor" || true; }
+examine() { remote "$1" "liveset doctor --here" </dev/null | tee "$RUN/doctor" || true; }
 
 # usage: advised START   Prints the command that begins like this in doctor's last report.
 advised() { sed -n "s/.*: \($1.*\)/\1/p" "$RUN/doctor" | grep -m1 . || fail "doctor does not advise $1"; }
@@ -18,11 +18,19 @@ break_beta() {
     on beta "printf '#!/bin/sh\necho test\n' | install /dev/stdin /root/type-password"
 }
 
+lose_watchdog() {
+    local command
+    on beta "rmmod i6300esb && echo blacklist i6300esb >/etc/modprobe.d/no-watchdog.conf"
+    examine beta
+    command=$(advised modprobe)
+    on beta "$command && sync"
+}
+
 step_advice() {
     local start command
     watch_guest db1
     break_beta
-    examine
+    examine beta
     for start in "systemctl enable" "systemctl disable" printf iscsiadm ssh-copy-id "liveset doctor --install-hook"; do
         command=$(advised "$start")
         # doctor fails for as long as any problem is left, so only its next report counts.
@@ -30,10 +38,48 @@ step_advice() {
     done
     command=$(advised "liveset watchdog drill")
     on beta "liveset host maintenance"
+    lose_watchdog
     on beta "$command" 2>/dev/null &
     await_boot beta "${machine_boots[beta]}"
     on alpha "liveset host on --wait beta"
-    on beta "liveset doctor --here"
+    on beta "liveset doctor --here && grep Software /sys/class/watchdog/watchdog0/identity"
+    expect 0 beta
+    expect_stayed
+}
+
+# This fence agent leaves its order on the share, and the step below carries it out.
+install_fence_agent() {
+    cat >"$RUN/nfs/fence" <<'END'
+#!/bin/sh
+action=$(sed -n 's/^action=//p')
+if [ "$action" = status ]; then
+    grep -qx on /srv/nfs/power || exit 2
+else
+    echo "$action" >/srv/nfs/power && sleep 5
+fi
+END
+    on alpha "echo on >/srv/nfs/power && install /srv/nfs/fence /usr/local/bin/ &&
+        echo agent = /usr/local/bin/fence | install -Dm600 /dev/stdin /etc/liveset.fence/beta.conf &&
+        echo fence-agents = /etc/liveset.fence >>/etc/liveset.conf"
+}
+
+step_power_drill() {
+    local command drill
+    watch_guest db1
+    install_fence_agent
+    examine alpha
+    command=$(advised "liveset power-drill")
+    on beta "liveset host maintenance && sync"
+    on alpha "$command" &
+    drill=$!
+    await "the agent cuts the power" .2 grep -qx off "$RUN/nfs/power"
+    power_off beta
+    await "the agent restores the power" .2 grep -qx on "$RUN/nfs/power"
+    power_on beta
+    wait $drill
+    await_boot beta "${machine_boots[beta]}"
+    on alpha "liveset host on --wait beta"
+    on alpha "liveset doctor --here >report && ! grep -E 'fence agent|module of the watchdog' report"
     expect 0 beta
     expect_stayed
 }

@@ -22,26 +22,31 @@ class RbdGuestTest {
             /bin/busybox ip address add 10.0.2.15/24 dev eth0
             /bin/busybox ip link set eth0 up
             /bin/busybox ip route add 127.0.0.1 via 10.0.2.2
+            device=0
             for image in default statefile; do
-                echo "127.0.0.1:%s name=libvirt,secret=%s,ip=10.0.2.15,mount_timeout=10 vms $image -" \\
-                    >/sys/bus/rbd/add_single_major || echo "guest: $image was not mapped"
+                until echo "127.0.0.1:%s name=libvirt,secret=%s,ip=10.0.2.15,mount_timeout=10 vms $image -" \\
+                    >/sys/bus/rbd/add_single_major; do /bin/busybox sleep 1; done
+                /jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx48m dev.liveset.io.RbdGuest /dev/rbd$device
+                device=1
             done
-            /jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx48m dev.liveset.io.RbdGuest /dev/rbd0 /dev/rbd1
             echo "guest: end"
             """;
 
     @Test
-    void shouldRefuseAnImageWithDefaultFeaturesAndAcceptTheOneOfTheManual(@TempDir Path directory) throws Exception {
+    void shouldRefuseAnImageWithDefaultFeaturesAndAcceptTheAdvisedOne(@TempDir Path directory) throws Exception {
         MachineImage.assumeKernelModule("rbd");
         CliPool shell = new CliPool(directory, List.of("bash", "-c"));
         try {
             CephCluster ceph = new CephCluster(shell, 1);
             ceph.rbd("create --size 64M vms/default");
-            ceph.rbd("create --size 64M --image-feature layering vms/statefile");
+
             String script = SCRIPT.formatted(ceph.ports().get(0), Files.readString(directory.resolve("secret")));
             try (ScriptedMachine machine =
                     ScriptedMachine.start("rbd", MachineHardware.client(directory), RbdGuest.class, script)) {
-                machine.expect("refused: The RBD image vms/default has the feature exclusive-lock", SECONDS);
+                String refusal = machine.expect(
+                                "refused: The RBD image vms/default has the feature exclusive-lock", SECONDS)
+                        .what();
+                ceph.rbd(refusal.split(": rbd ", 2)[1].replace("POOL/IMAGE", "vms/statefile"));
                 machine.expect("formatted, policy MAJORITY", SECONDS);
                 machine.expect("Ceph's wait", SECONDS);
                 machine.expect("The RBD image vms/statefile is not mapped at boot", SECONDS);

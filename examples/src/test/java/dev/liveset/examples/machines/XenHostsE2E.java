@@ -54,9 +54,16 @@ class XenHostsE2E extends XenMachinesTest {
         Timeline timeline = pool().timeline();
         Machine host = guestHost();
         double begun = timeline.note("test", "xl creates a guest");
-        host.run("/usr/sbin/xl create -e -p /dev/null 'name=\"stray\"' 'kernel=\"/usr/lib/vmlinux\"' memory=128");
-        timeline.await("it is reported", begun, GUEST_SECONDS, entry -> entry.is(host.name(), "guest stray"));
-        host.run("/usr/sbin/xl destroy stray");
+        // The guest waits for a root disk that never comes, but its kernel already obeys a request to shut down.
+        host.run(
+                "/usr/sbin/xl create /dev/null 'name=\"stray\"' 'kernel=\"/usr/lib/vmlinux\"' 'extra=\"root=/dev/xvdz rootwait\"' memory=128");
+        Entry report =
+                timeline.await("it is reported", begun, GUEST_SECONDS, entry -> entry.is(host.name(), "guest stray"));
+        String advised = report.what().substring(report.what().indexOf("xl shutdown"));
+        host.run("while /usr/sbin/" + advised
+                + "; /usr/sbin/xl domid stray; do sleep 5; done; echo stray has ended >/dev/console");
+        timeline.await(
+                "the advice has ended it", begun, GUEST_SECONDS, entry -> entry.is(host.name(), "stray has ended"));
         allIsWellAgain();
 
         assertEquals(List.of(), timeline.all(0, entry -> entry.what().contains("guest " + VM)), timeline::transcript);

@@ -158,6 +158,54 @@ class SetupIT {
         }
     }
 
+    /** doctor gives this advice only after a thousand heartbeats. */
+    @Test
+    @Tag("release")
+    @Timeout(600)
+    void shouldLoseTheWarningAboutTightTimingsByFollowingIt() throws Exception {
+        String created = setUp(
+                0,
+                "alpha",
+                "alpha",
+                "127.0.0.41",
+                "pool",
+                "create",
+                directory.resolve("shared").toString(),
+                "--timings",
+                "fast",
+                "--set",
+                "libvirt=test:///default",
+                "--set",
+                "move-to=test:///default");
+        start("alpha");
+        setUp(
+                0,
+                "beta",
+                "beta",
+                "127.0.0.42",
+                "pool",
+                "join",
+                created.substring(created.indexOf("lvt1-")).strip());
+        ToolProcess beta = start("beta");
+        run(0, "alpha", "ha", "on");
+        beta.signal("STOP");
+        LockSupport.parkNanos(600_000_000); // Longer than the pause that these timings allow for.
+        beta.signal("CONT");
+
+        String report = "";
+        while (!report.contains("WARNING  The timings are too tight")) {
+            LockSupport.parkNanos(10_000_000_000L);
+            report = run(1, "beta", "doctor", "--here");
+        }
+        String command =
+                report.split("Change them: liveset ", 2)[1].lines().findFirst().orElseThrow();
+        run(0, "beta", command.split(" ", -1));
+
+        report = run(1, "beta", "doctor", "--here");
+        assertSays("This host is online", report);
+        assertFalse(report.contains("too tight"), report);
+    }
+
     private void assertEarlierRequests() throws IOException {
         String line = NEW_ID + " memory=64 name=earlier";
         assertEquals("0\nearlier", ask("vm\tcheck\t" + line));

@@ -46,6 +46,21 @@ class BrokenMigrationIT extends OperatorStory {
     }
 
     @Test
+    void shouldKeepTheDestinationWhileTheSourcesQemuIsStuck() throws Exception {
+        String destination = holdLastStep("stuck", "liveset vm migrate stuck h2");
+        String qemu = pair.type("h1", "cat /run/libvirt/qemu/stuck.pid").strip();
+        pair.type("h1", "kill -STOP " + qemu + " && kill -KILL $(cat /run/libvirtd.pid)");
+        pair.type("h2", "kill -CONT " + destination);
+        await("the destination runs it", () -> pair.machines.runs("h2", "stuck"));
+        assertFalse(DaemonPair.within(Duration.ofSeconds(60), () -> !pair.machines.runs("h2", "stuck")));
+
+        pair.attempt("h1", "kill -CONT " + qemu);
+
+        await("the source is gone", () -> !pair.machines.runs("h1", "stuck"));
+        assertKeptOnDestination("stuck");
+    }
+
+    @Test
     void shouldLeaveADomainAloneThatWasRestoredPaused() throws Exception {
         protect("restored");
         pair.type("h1", "virsh save restored $PWD/memory && virsh restore --paused $PWD/memory");
@@ -88,6 +103,10 @@ class BrokenMigrationIT extends OperatorStory {
 
     private void assertSurvives(String vm, String migration) throws Exception {
         pair.type("h2", "kill -CONT " + breakLastStep(vm, migration));
+        assertKeptOnDestination(vm);
+    }
+
+    private void assertKeptOnDestination(String vm) throws Exception {
 
         await("the destination runs it", () -> pair.machines.runs("h2", vm));
         // Longer than the pool takes to stop a second copy.

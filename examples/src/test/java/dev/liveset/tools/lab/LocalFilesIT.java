@@ -2,8 +2,12 @@ package dev.liveset.tools.lab;
 
 import static dev.liveset.tools.lab.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +92,33 @@ class LocalFilesIT extends OperatorStory {
         pair.type("h2", "liveset vm protect --anyway copied");
         assertEquals(holders, Files.readString(shared("copied", ".holders")));
         stop("copied");
+    }
+
+    @Test
+    void shouldRefuseTheHalfCopiedDiskOfAnAbortedMigration() throws Exception {
+        define("h1", "halved", localDisk("half"));
+        pair.type("h1", "head -c 200M /dev/urandom >" + LOCAL + "half && liveset vm protect --anyway halved");
+        start("halved", "h1");
+        pair.type("h2", "truncate -s 200M " + LOCAL + "half && touch /run/libvirt/liveset-allow-halved");
+        pair.type(
+                "h1",
+                "virsh migrate halved --live --p2p --bandwidth 1 --copy-storage-all --migrate-disks vdb %s --migrateuri %2$s --disks-uri %2$s-disks >migration.out 2>&1 &"
+                        .formatted(pair.machines.uri("h2"), pair.machines.memoryUri("h2")));
+        await("it is arriving", () -> pair.machines.virsh("h2", "list").contains("halved"));
+        Files.setLastModifiedTime(shared("halved", ".xml"), FileTime.from(Instant.now()));
+        assertFalse(DaemonPair.within(
+                Duration.ofSeconds(15),
+                () -> order("vm get halved cannot-start-on").contains("h1")));
+
+        pair.type("h1", "virsh domjobabort halved");
+
+        await("it has left", () -> !pair.machines.virsh("h2", "list").contains("halved"));
+        assertCountsOn("halved");
+        stop("halved");
+        awaitRuledOut("halved", "h2"::equals);
+        assertHas(doctor("h2", "PROBLEM +halved:"), LOCAL + "half");
+        start("halved", "h1");
+        stop("halved");
     }
 
     @Test
