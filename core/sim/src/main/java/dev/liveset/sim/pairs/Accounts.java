@@ -2,6 +2,7 @@ package dev.liveset.sim.pairs;
 
 import dev.liveset.Timings;
 import dev.liveset.VmId;
+import dev.liveset.agent.Effect;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
@@ -84,6 +85,13 @@ final class Accounts extends Checker {
     @Override
     public void onVmMoved(VmInstance instance) {
         moves.merge(instance.vm().uuid(), 1, Integer::sum);
+    }
+
+    @Override
+    public void onLanded(SimHost host, Effect effect) {
+        if (effect instanceof Effect.WriteSection) {
+            ends.onSectionWritten(host);
+        }
     }
 
     @Override

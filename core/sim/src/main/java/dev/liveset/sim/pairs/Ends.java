@@ -5,28 +5,43 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** When hosts, and the pool as a whole, really stopped. */
 final class Ends {
     private static final long SLACK_NANOS = 10 * Pace.SECOND;
 
-    /** @param isLast whether no other host was online */
-    private record End(SimHost host, long nanos, boolean isLast) {}
+    /**
+     * @param writtenNanos the host's last heartbeat on the statefile, which may be the last sign of life that it has left
+     * @param isLast whether no other host was online
+     */
+    private record End(SimHost host, long nanos, long writtenNanos, boolean isLast) {}
 
     private final SimPool pool;
     private final long errorNanos;
+    private final long begunNanos;
     private final List<End> ends = new ArrayList<>();
+    private final Map<SimHost, Long> written = new HashMap<>();
 
     Ends(SimPool pool, Timings timings) {
         this.pool = pool;
+        begunNanos = pool.queue().now();
         // A host's last sign of life can precede its reset by this much.
         errorNanos = timings.watchdogTimeoutNanos() + SLACK_NANOS;
     }
 
+    void onSectionWritten(SimHost host) {
+        written.put(host, pool.queue().now());
+    }
+
     void add(SimHost host) {
         ends.add(new End(
-                host, pool.queue().now(), pool.hosts().stream().noneMatch(other -> other != host && other.isOnline())));
+                host,
+                pool.queue().now(),
+                written.getOrDefault(host, begunNanos),
+                pool.hosts().stream().noneMatch(other -> other != host && other.isOnline())));
     }
 
     long count(SimHost host) {
@@ -42,6 +57,8 @@ final class Ends {
     }
 
     private boolean isAt(End end, Duration ago) {
-        return Math.abs(pool.queue().now() - ago.toNanos() - end.nanos) <= errorNanos;
+        long nanos = pool.queue().now() - ago.toNanos();
+        return Math.abs(nanos - end.nanos) <= errorNanos
+                || nanos <= end.nanos && nanos >= end.writtenNanos - SLACK_NANOS;
     }
 }
