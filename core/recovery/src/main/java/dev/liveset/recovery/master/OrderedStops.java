@@ -1,6 +1,7 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.OnMaintenance;
@@ -9,6 +10,7 @@ import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Hold;
+import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.support.WakeTime;
 import java.util.Arrays;
 
@@ -20,7 +22,7 @@ import java.util.Arrays;
 final class OrderedStops {
     /** A stop that takes longer than this no longer delays other VMs. */
     private static final long PATIENCE_NANOS = 600_000_000_000L;
-    /** A host that has not started a stop within this time runs a release that does not support holds. */
+    /** How long a hold may stay without effect on a host whose release does not support holds. */
     private static final long UNHEEDED_NANOS = 20_000_000_000L;
 
     private static final int NO_RANK = -1;
@@ -156,7 +158,7 @@ final class OrderedStops {
                 if (isNextForReboot(record) || record.assignment() != null && isNextForMaintenance(record, view)) {
                     hold(record, asksToWait(record) ? Hold.OFF : Hold.RESUME, view);
                 }
-            } else if (unheeded && record.desiredRunning() && runsOn(record, view) && !isOnRebootingHost(record)) {
+            } else if (unheeded && record.desiredRunning() && isIgnored(record, view) && !isOnRebootingHost(record)) {
                 // Such a host obeys a plain shutdown. The hold still records that the VM must start again.
                 table.put(
                         record.hold() == Hold.OFF
@@ -237,9 +239,15 @@ final class OrderedStops {
                         && !assignmentFacts.isEnded(record.vm(), given, view);
     }
 
-    private boolean runsOn(VmRecord record, RecoveryView view) {
+    /** A host of a later release is only late, for example because its storage has stalled. */
+    private boolean isIgnored(VmRecord record, RecoveryView view) {
         Claim claim = assignmentFacts.assignedClaim(record, view);
-        return claim != null && claim.state() == ClaimState.RUNNING;
+        KnownManifest host = claim == null
+                ? null
+                : assignmentFacts.current(record.assignment().host(), view);
+        return host != null
+                && claim.state() == ClaimState.RUNNING
+                && !Capabilities.of(host.manifest()).followsIntent();
     }
 
     private void hold(VmRecord record, Hold hold, RecoveryView view) {
