@@ -1,16 +1,20 @@
 package dev.liveset.member;
 
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.VmRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Finds the VMs that have ended and started again on this host so quickly that the master has not noticed. No clock. */
 final class LocalRestarts {
@@ -59,5 +63,26 @@ final class LocalRestarts {
         });
         before = now;
         return found;
+    }
+
+    /**
+     * Returns the entry for a VM that would otherwise seem to have migrated here. If its source has failed, the master reports that instead.
+     *
+     * @param status null if this host is offline
+     */
+    static List<JournalEntry> onEnd(
+            PoolNews.EndedDuringMove ended, PoolConfig pool, PoolStatus status, JournalLog log, long nowMillis) {
+        JournalEntry last = log.state("vm " + ended.vm().uuid());
+        if (status == null || last == null || !StateChanges.RUNNING.contains(last.type())) {
+            return List.of();
+        }
+        boolean isSourceSound = IntStream.range(0, pool.hostCount())
+                .filter(host -> HostSet.contains(status.liveset() | status.excluded(), host) && host != ended.host())
+                .anyMatch(host -> pool.idOf(host).uuid().toString().equals(last.get(Field.HOST)));
+        String message = Notices.nameOf(ended.vm(), status) + " went down on " + last.get(Field.HOST_NAME)
+                + " during its migration.";
+        return isSourceSound
+                ? List.of(last.with(Field.FROM, null).followedBy(JournalEvent.Type.VM_DOWN, nowMillis, message))
+                : List.of();
     }
 }

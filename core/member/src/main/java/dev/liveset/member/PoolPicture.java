@@ -405,7 +405,9 @@ final class PoolPicture {
                     ? VmState.STARTS
                     : error(CallError.ofStop(claim.vm()), host).isPresent() ? VmState.STOPS : here;
         }
-        if (here != VmState.RUNS && cannotRecord(host)) {
+        boolean isUnlisted =
+                claim.state() == ClaimState.CLAIMED && fitness(host).unresponsive();
+        if (isUnlisted || here != VmState.RUNS && cannotRecord(host)) {
             here = VmState.UNCLEAR; // The start, stop or move may be over.
         }
         // If only its destination claims a VM, that host has not recorded yet whether it has arrived.

@@ -264,7 +264,7 @@ final class StateChanges {
         if (isSameBoot && vm.host() == host && picture.isIn(host) && vm.state() != PoolPicture.VmState.STARTS) {
             return last;
         }
-        if (vm.host() != host && hasArrived(vm)) {
+        if (vm.host() != host && (hasArrived(vm) || isSameBoot && hadGivenUp(host, vm))) {
             return last; // It had left before its former host ended.
         }
         String name = last.get(Field.HOST_NAME);
@@ -282,6 +282,16 @@ final class StateChanges {
         return !isSameBoot || isDown && !isMoving
                 ? add(next(last, JournalEvent.Type.VM_DOWN, nowMillis, vm.record(), "went down on " + name + "."))
                 : last;
+    }
+
+    /** Whether the VM is running, and the last manifest of a host that is now out no longer claims it. */
+    private boolean hadGivenUp(int host, PoolPicture.Vm vm) {
+        Manifest last = picture.manifest(host);
+        return vm.state() == PoolPicture.VmState.RUNS
+                && !picture.isIn(host)
+                && last != null
+                && last.claims().stream()
+                        .noneMatch(claim -> claim.vm().equals(vm.record().vm()));
     }
 
     private JournalEntry running(PoolPicture.Vm vm, JournalEntry last) {

@@ -93,6 +93,9 @@ public interface PoolNews {
     /** A migration failed or missed its deadline. The VM usually stays where it was, but it may still arrive. */
     record MoveFailed(VmId vm, int host, int to, String sentence) implements PoolNews {}
 
+    /** A VM has ended before its live migration was complete, so the destination, {@code host}, is starting it. */
+    record EndedDuringMove(VmId vm, int host, String sentence) implements PoolNews {}
+
     /** A guest did not shut down when asked, so its power was cut. */
     record PoweredOff(VmId vm, int host, String sentence) implements PoolNews {}
 

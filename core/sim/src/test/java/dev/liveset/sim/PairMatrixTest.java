@@ -135,6 +135,20 @@ class PairMatrixTest {
                 "2/majority/outside/host-on:h2/storage-outage/+0.82",
                 "2/majority/outside/host-on:h2/slow-path:h1/-3.808",
                 "2/majority/outside/ha-on/storage-stall/-23.912",
+                // A VM crashes during its migration.
+                "2/xenserver/pool/reboot:h1/vm-crash:h1/+10",
+                "2/xenserver/pool/shut-down:h2/vm-crash:h2/+20.5",
+                // A VM arrives on a host that cannot list it.
+                "2/xenserver/pool/host-on:h2/hypervisor-down:h2/+2",
+                // The master is reset before its entry about a migration has reached the next master.
+                "3/xenserver/pool/migrate-by-hand:h2/lossy-card:h1/-2",
+                // A host reads the order for a restart late.
+                "2/xenserver/pool/restart-vm:h2/storage-path:h2/-2",
+                // A host that has just started is still suspending when the call gives up.
+                "2/xenserver/pool/add-host:h2/suspend:h2/+4",
+                // A host's last sign of life is long before its end.
+                "2/xenserver/pool/ha-is-off/daemon-hang:h2/+0",
+                "2/xenserver/pool/reboot:h1/storage-path:h2/+10",
             })
     void answersTruthfully(String pair) {
         new PairReport(List.of(MATRIX.play(Pair.parse(pair), log -> {})), Limit.table(), List.of()).check();

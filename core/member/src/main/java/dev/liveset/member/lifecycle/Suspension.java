@@ -74,7 +74,10 @@ public final class Suspension implements Procedure {
         long spentNanos = now.nowNanos() - begunNanos;
         boolean isPatient = purpose == Purpose.EXIT && (stage.isInPool() || stage == Situation.Stage.SWITCHING);
         boolean isBusy = isPatient ? answer.reason() == Reason.BUSY : answer.equals(CommandResult.POOL_BUSY);
-        mayTakeEffect = last instanceof Step.Suspend ? answer.status() != Status.REFUSED : mayTakeEffect;
+        // An agent that is still carrying out an earlier request is too busy for the next one.
+        if (last instanceof Step.Suspend && !(answer.equals(CommandResult.POOL_BUSY) && !stage.isInPool())) {
+            mayTakeEffect = answer.status() != Status.REFUSED;
+        }
         if (stage.isInPool() && !now.status().statefileAccess() || answer.equals(CommandResult.POOL_BUSY)) {
             outageNanos = now.nowNanos();
         }

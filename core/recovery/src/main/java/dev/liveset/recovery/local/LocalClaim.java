@@ -45,6 +45,7 @@ public final class LocalClaim {
 
     private long foundNanos;
     private boolean arrived;
+    private boolean isExpectedAlive;
     private boolean foreign;
     private boolean runsAgain;
     private boolean wasWanted;
@@ -166,6 +167,7 @@ public final class LocalClaim {
 
     /** Ends a move on its destination. After a live migration, the VM may be here without having been seen yet. */
     void endIncomingMove(boolean wasLive, long lastListing) {
+        isExpectedAlive = wasLive && !arrived;
         if (wasLive && listing.isHere() && !listing.isArriving()) {
             state = ClaimState.RUNNING;
             start = start.ran();
@@ -196,6 +198,7 @@ public final class LocalClaim {
     }
 
     void beginStart(long callId, long nowNanos) {
+        isExpectedAlive = false;
         start = start.tried();
         presence.expect();
         listing.onNewRun();
@@ -524,6 +527,11 @@ public final class LocalClaim {
 
     StartState start() {
         return start;
+    }
+
+    /** Whether a move that may be a live migration is over, and the VM has neither run nor been started here. */
+    boolean isExpectedAlive() {
+        return isExpectedAlive && !start.hasRun();
     }
 
     /** Whether the VM of an incoming claim has run on this host, or a found VM has appeared since the boot. */

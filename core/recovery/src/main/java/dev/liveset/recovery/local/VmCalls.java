@@ -58,6 +58,12 @@ public final class VmCalls {
                         settings.self(),
                         "VM " + record.name() + " has ended unexpectedly on host " + settings.name(settings.self())
                                 + ", which starts it again. Check the logs of the guest and the hypervisor."));
+            } else if (claim.isExpectedAlive() && record.hold() == VmRecord.Hold.NONE) {
+                actions.tell(new PoolNews.EndedDuringMove(
+                        claim.vm,
+                        settings.self(),
+                        "VM " + record.name() + " has ended during its migration to host "
+                                + settings.name(settings.self()) + ", which starts it again."));
             }
             claim.beginStart(++calls, view.nowNanos);
             actions.startVm(record, claim.permit(), claim.call.id());
