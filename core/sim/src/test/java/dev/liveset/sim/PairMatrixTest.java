@@ -99,6 +99,8 @@ class PairMatrixTest {
                 "3/xenserver/outside/ha-off/remove-host:h2/+3",
                 // The next process finishes a departure whose answer is lost.
                 "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
+                // The permit that ends a migration is read only after its master has been replaced.
+                "2/majority/pool/migrate:h1/slow-path:h1/+10",
             })
     @Tag("slow")
     void doesNoHarm(String pair) {

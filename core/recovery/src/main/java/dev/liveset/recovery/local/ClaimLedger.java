@@ -259,6 +259,12 @@ public final class ClaimLedger {
         }
         // The source may still be waiting to learn whether the VM arrived.
         Answer.Kind answer = claim.hasArrived() ? Answer.Kind.STOPPED : Answer.Kind.REFUSED;
+        if (hasMissedItsPermit(claim, record)) {
+            // One write answers the move and claims the VM without a permit (E2). The new master then adopts it.
+            own.end(claim, answer);
+            own.add(LocalClaim.found(own, claim.vm, false));
+            return;
+        }
         // A VM that is recorded as gone is found again and adopted instead.
         if (claim.listing.isHere() && (record == null || !record.gone())) {
             claim.onUnwantedArrival(answer);
@@ -293,6 +299,19 @@ public final class ClaimLedger {
         STOP,
         DROP,
         STAY
+    }
+
+    /** Whether a VM has migrated here and should stay, but the permit for that is from a master that was replaced. */
+    private boolean hasMissedItsPermit(LocalClaim claim, VmRecord record) {
+        return claim.hasArrived()
+                && claim.listing.isHere()
+                && !own.evacuates()
+                && !own.hasAnnouncedLeave()
+                && record != null
+                && record.isToRunNow()
+                && record.move() == null
+                && record.isAssignedTo(settings.self())
+                && record.assignment().epoch() < own.promisedEpoch();
     }
 
     private Wish wish(LocalClaim claim, VmRecord record, RecoveryView view, boolean usable, boolean mayClaim) {
