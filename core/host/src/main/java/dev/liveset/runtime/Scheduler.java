@@ -19,6 +19,8 @@ public interface Scheduler {
      * <p>The host may have rebooted and joined again by now. Restart a VM only if the fate of the incarnation in which
      * you started it is {@code FENCED}. That is true of the given incarnation, and usually of all earlier ones.
      *
+     * <p>The master may be entering maintenance, so be ready to start the VMs on another host.
+     *
      * <p>Calls about different hosts may run concurrently. A call that exceeds the
      * {@linkplain VmDeadlines#start deadline for starting a VM} is interrupted and repeated.
      *

@@ -410,6 +410,12 @@ final class PoolPicture {
         if (isUnlisted || here != VmState.RUNS && cannotRecord(host)) {
             here = VmState.UNCLEAR; // The start, stop or move may be over.
         }
+        if (here == VmState.RUNS && vm.state == VmState.RUNS && cannotRecord(host) != cannotRecord(vm.host)) {
+            // Another tool has probably migrated it, and its source cannot say so.
+            return cannotRecord(host)
+                    ? new Vm(vm.record, VmState.UNCLEAR, host, claim)
+                    : new Vm(vm.record, VmState.UNCLEAR, vm.host, vm.claim);
+        }
         // If only its destination claims a VM, that host has not recorded yet whether it has arrived.
         boolean isFirst = vm.host == NOWHERE || vm.claim.state() == ClaimState.INCOMING;
         boolean counts = claim.state() == ClaimState.INCOMING

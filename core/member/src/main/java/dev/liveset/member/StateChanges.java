@@ -3,10 +3,12 @@ package dev.liveset.member;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.Words;
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
+import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmRecord;
@@ -14,8 +16,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -80,6 +84,37 @@ final class StateChanges {
         }
         changes.master(changes.isBaseline ? changes.found.size() : afterHosts);
         return changes.found.subList(0, Math.min(changes.found.size(), MOST_AT_ONCE));
+    }
+
+    /** Returns the VMs that have come to this host alive, which the journal does not show as running here. */
+    static List<VmRecord> unrecordedArrivals(JournalLog log, PoolStatus status, SeenMoves moves, UUID self) {
+        return status.claims().stream()
+                .map(Claim::vm)
+                .filter(moves::hasArrivedHere)
+                .filter(vm -> {
+                    JournalEntry last = log.state("vm " + vm.uuid());
+                    return last != null
+                            && !(RUNNING.contains(last.type())
+                                    && last.get(Field.HOST).equals(self.toString()));
+                })
+                .map(status.table()::find)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Returns the entries for those arrivals. The next master could not tell them from restarts. */
+    static List<JournalEntry> ofArrivals(JournalLog log, PoolPicture picture, SeenMoves moves, long nowMillis) {
+        int self = picture.status().host();
+        StateChanges changes = new StateChanges(picture, moves, log.states(), nowMillis);
+        for (VmRecord vm : unrecordedArrivals(
+                log, picture.status(), moves, picture.pool().idOf(self).uuid())) {
+            JournalEntry last = changes.states.get("vm " + vm.vm().uuid());
+            PoolPicture.Vm placed = changes.arrived(picture.vm(vm));
+            if (last != null && placed.host() == self && placed.state() == PoolPicture.VmState.RUNS) {
+                changes.running(placed, last);
+            }
+        }
+        return changes.found;
     }
 
     /** Without a member's manifest, its VMs would seem to be down. */
@@ -264,7 +299,7 @@ final class StateChanges {
         if (isSameBoot && vm.host() == host && picture.isIn(host) && vm.state() != PoolPicture.VmState.STARTS) {
             return last;
         }
-        if (vm.host() != host && (hasArrived(vm) || isSameBoot && hadGivenUp(host, vm))) {
+        if (vm.host() != host && hasArrived(vm)) {
             return last; // It had left before its former host ended.
         }
         String name = last.get(Field.HOST_NAME);
@@ -282,16 +317,6 @@ final class StateChanges {
         return !isSameBoot || isDown && !isMoving
                 ? add(next(last, JournalEvent.Type.VM_DOWN, nowMillis, vm.record(), "went down on " + name + "."))
                 : last;
-    }
-
-    /** Whether the VM is running, and the last manifest of a host that is now out no longer claims it. */
-    private boolean hadGivenUp(int host, PoolPicture.Vm vm) {
-        Manifest last = picture.manifest(host);
-        return vm.state() == PoolPicture.VmState.RUNS
-                && !picture.isIn(host)
-                && last != null
-                && last.claims().stream()
-                        .noneMatch(claim -> claim.vm().equals(vm.record().vm()));
     }
 
     private JournalEntry running(PoolPicture.Vm vm, JournalEntry last) {

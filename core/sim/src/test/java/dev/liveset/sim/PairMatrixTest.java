@@ -144,6 +144,12 @@ class PairMatrixTest {
                 "2/xenserver/pool/host-on:h2/hypervisor-down:h2/+2",
                 // The master is reset before its entry about a migration has reached the next master.
                 "3/xenserver/pool/migrate-by-hand:h2/lossy-card:h1/-2",
+                "3/majority/pool/migrate:h1/daemon-hang:h1/+10",
+                "3/majority/pool/host-on:h2/lossy-card:h1/-2",
+                // The source of another tool's migration cannot record that the VM has left.
+                "3/majority/pool/migrate-by-hand:h2/storage-path:h1/-14",
+                // A liveset-only pool learns why a host was removed just after the removal.
+                "3/majority/outside/maintenance:h1/power-cut:h2/+10",
                 // A host reads the order for a restart late.
                 "2/xenserver/pool/restart-vm:h2/storage-path:h2/-2",
                 // A host that has just started is still suspending when the call gives up.
