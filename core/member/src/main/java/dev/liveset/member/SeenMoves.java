@@ -20,7 +20,7 @@ final class SeenMoves {
     /** @param hold what the VM had when its move turned, which tells a live migration from a stop and a start */
     private record Move(int to, VmRecord.Hold hold) {}
 
-    private Map<VmId, Move> moves = Map.of();
+    private Map<VmId, Move> moves = new HashMap<>();
     private Set<VmId> arrivals = Set.of();
     private long sequence;
 
@@ -44,12 +44,19 @@ final class SeenMoves {
         onTable(status.table());
         Set<VmId> next = new HashSet<>();
         for (Claim claim : status.claims()) {
-            boolean stillRuns = claim.state() == ClaimState.RUNNING && arrivals.contains(claim.vm());
-            if (stillRuns || claim.hasMovedIn() || claim.hasAppearedSinceBoot()) {
+            boolean runsSinceArrival = claim.state() == ClaimState.RUNNING
+                    && (arrivals.contains(claim.vm())
+                            || holdOfMove(claim.vm(), status.host()).equals(Optional.of(VmRecord.Hold.NONE)));
+            if (runsSinceArrival || claim.hasMovedIn() || claim.hasAppearedSinceBoot()) {
                 next.add(claim.vm());
             }
         }
         arrivals = next;
+    }
+
+    /** Forgets a live migration to this host, because the VM had to be started here. */
+    synchronized void onEndedDuringMove(VmId vm) {
+        moves.remove(vm);
     }
 
     /** Whether the VM came to this host alive, and has run here since. */

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
+import dev.liveset.TimingPresets;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
@@ -615,6 +617,30 @@ class PlannedWorkTest {
         done(operations().migrate(vms.get("a"), host("h2")).done());
 
         assertEquals(List.of("h2", "h4"), List.of(at("a"), at("b")));
+    }
+
+    /** The master's storage becomes slow, so that it is reset just after it has written the migration's last permit. */
+    @Test
+    void shouldReturnAVmWhoseMigrationHasOutlivedItsMaster() {
+        pool = TestPool.of(
+                        SimPools.withTimings(3, TimingPresets.balanced()).withPolicy(PoolConfig.Policy.MAJORITY),
+                        SimSettings.calm(),
+                        1)
+                .asShipped()
+                .allowExtraResets()
+                .eachHost((host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), 65_536));
+        start("db", 4, "h3", "hosts=h2,h3");
+        pool.play("migration-time 20000");
+        done(operations().beginMaintenance(host("h3")));
+        pass(10);
+        pool.world().host(0).storage().addLatency(8_000_000_000L);
+        pass(70);
+        pool.world().host(0).storage().addLatency(-8_000_000_000L);
+        pass(120);
+
+        bringBack("h3");
+
+        assertEquals("h3", at("db"));
     }
 
     private boolean needsAbsentHost() {

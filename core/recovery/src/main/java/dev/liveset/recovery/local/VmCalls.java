@@ -62,7 +62,7 @@ public final class VmCalls {
                 actions.tell(new PoolNews.EndedDuringMove(
                         claim.vm,
                         settings.self(),
-                        "VM " + record.name() + " has ended during its migration to host "
+                        "VM " + record.name() + " has ended before it could migrate to host "
                                 + settings.name(settings.self()) + ", which starts it again."));
             }
             claim.beginStart(++calls, view.nowNanos);

@@ -184,7 +184,10 @@ final class RestartPlanner {
             table.put(record.withDesired(false));
             table.endOverride(table.find(record.vm()));
         } else if (assignmentFacts.isFound(record.vm(), view)) {
-            homes.forget(record.vm());
+            // A VM that is found on its assigned host has only missed its permit, so nobody has chosen that place.
+            if (!record.isAssignedTo(assignmentFacts.claimer(record.vm(), view))) {
+                homes.forget(record.vm());
+            }
             goesWhereItIsClaimed(record, view);
         }
         return table.find(record.vm());

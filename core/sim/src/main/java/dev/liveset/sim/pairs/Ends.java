@@ -6,15 +6,17 @@ import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** When hosts, and the pool as a whole, really stopped. */
 final class Ends {
     private static final long SLACK_NANOS = 10 * Pace.SECOND;
 
     /**
-     * @param writtenNanos the host's last heartbeat on the statefile, which may be the last sign of life that it has left
+     * @param writtenNanos the last heartbeat on the statefile of a host that hung or was alone, and so may have left no later sign of life; otherwise its end
      * @param isLast whether no other host was online
      */
     private record End(SimHost host, long nanos, long writtenNanos, boolean isLast) {}
@@ -24,6 +26,7 @@ final class Ends {
     private final long begunNanos;
     private final List<End> ends = new ArrayList<>();
     private final Map<SimHost, Long> written = new HashMap<>();
+    private final Set<SimHost> hung = new HashSet<>();
 
     Ends(SimPool pool, Timings timings) {
         this.pool = pool;
@@ -34,14 +37,15 @@ final class Ends {
 
     void onSectionWritten(SimHost host) {
         written.put(host, pool.queue().now());
+        hung.remove(host);
+        pool.hosts().stream().filter(SimHost::standsStill).forEach(hung::add);
     }
 
     void add(SimHost host) {
-        ends.add(new End(
-                host,
-                pool.queue().now(),
-                written.getOrDefault(host, begunNanos),
-                pool.hosts().stream().noneMatch(other -> other != host && other.isOnline())));
+        long nowNanos = pool.queue().now();
+        boolean isLast = pool.hosts().stream().noneMatch(other -> other != host && other.isOnline());
+        boolean isUnheard = hung.remove(host) || isLast;
+        ends.add(new End(host, nowNanos, isUnheard ? written.getOrDefault(host, begunNanos) : nowNanos, isLast));
     }
 
     long count(SimHost host) {
