@@ -84,8 +84,21 @@ class PoolOffTest {
     }
 
     @Test
+    void shouldWaitForAHostThatIsOnlyLateWithAHold() {
+        RecoveryFixture fixture = runningOnHostOne(2, RESTART);
+        done(fixture, PoolCommand.poolOff());
+
+        fixture.pass(21_000);
+
+        assertTrue(record(fixture, ONE).desiredRunning());
+        assertEquals(Hold.OFF, record(fixture, ONE).hold());
+    }
+
+    @Test
     void shouldShutAVmDownPlainlyOnAHostThatKnowsNoHolds() {
         RecoveryFixture fixture = runningOnHostOne(2, RESTART);
+        fixture.olderRelease.add(1);
+        fixture.promise(1, fixture.peers.get(1).claims(), List.of());
         done(fixture, PoolCommand.poolOff());
         fixture.pass(21_000);
         assertFalse(record(fixture, ONE).desiredRunning());

@@ -101,6 +101,8 @@ class PairMatrixTest {
                 "2/majority/pool/reboot:h2/daemon-crash:h2/+20.325",
                 // The permit that ends a migration is read only after its master has been replaced.
                 "2/majority/pool/migrate:h1/slow-path:h1/+10",
+                // A master that is leaving cannot write its manifest.
+                "3/majority/pool/maintenance:h1/region-writes:h1/+9.4",
             })
     @Tag("slow")
     void doesNoHarm(String pair) {
