@@ -66,7 +66,8 @@ final class LocalRestarts {
     }
 
     /**
-     * Returns the entry for a VM that would otherwise seem to have migrated here. If its source has failed, the master reports that instead.
+     * Returns the entry for a VM that would otherwise seem to have migrated here. If its source has failed, the master
+     * reports that instead.
      *
      * @param status null if this host is offline
      */

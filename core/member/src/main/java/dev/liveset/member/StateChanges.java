@@ -253,7 +253,8 @@ final class StateChanges {
     /** A migration is over once the destination runs the VM, even if the source fails before it has said so. */
     private PoolPicture.Vm arrived(PoolPicture.Vm vm) {
         int to = PoolPicture.assignedHost(vm.record());
-        if (to < 0 || !picture.isIn(to) || !vm.record().isToRunNow()) {
+        boolean runsThere = to == vm.host() && vm.state() == PoolPicture.VmState.RUNS;
+        if (to < 0 || runsThere || !picture.isIn(to) || !vm.record().isToRunNow()) {
             return vm;
         }
         return picture.manifest(to).claims().stream()

@@ -16,7 +16,8 @@ final class Ends {
     private static final long SLACK_NANOS = 10 * Pace.SECOND;
 
     /**
-     * @param writtenNanos the last heartbeat on the statefile of a host that hung or was alone, and so may have left no later sign of life; otherwise its end
+     * @param writtenNanos the last heartbeat on the statefile of a host that hung or was alone, and so may have left no
+     *     later sign of life; otherwise its end
      * @param isLast whether no other host was online
      */
     private record End(SimHost host, long nanos, long writtenNanos, boolean isLast) {}
