@@ -48,7 +48,9 @@ final class NightJudge extends Checker {
     }
 
     void onEvent(JournalEvent event) {
-        events.put(event.id(), event);
+        if (events.put(event.id(), event) == null) {
+            pool.log().add(-1, () -> "journal: " + event.message());
+        }
     }
 
     void allowStart(Guest guest) {

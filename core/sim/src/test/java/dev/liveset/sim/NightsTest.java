@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Words;
@@ -21,6 +22,12 @@ class NightsTest {
     @Test
     void shouldRunEveryProtectedVmThatHasRoomAfterAHostHasDied() {
         play(true);
+    }
+
+    /** In this night, the master records a migration at the moment at which it leaves. */
+    @Test
+    void shouldRecordTheLastMigrationOfALeavingMasterOnce() {
+        assertEquals(List.of(), new Night(772070281).play(false).harms());
     }
 
     private static void play(boolean withDeath) {

@@ -154,6 +154,7 @@ class SetupIT {
         try (PoolClient pool = PoolClient.connect(directory.resolve("beta"))) {
             while (pool.view().get().host("alpha").orElseThrow().state() != HostView.State.SUSPENDED) {
                 LockSupport.parkNanos(200_000_000);
+                assertFalse(Thread.interrupted(), "alpha was not suspended in time");
             }
         }
     }
@@ -195,6 +196,7 @@ class SetupIT {
         String report = "";
         while (!report.contains("WARNING  The timings are too tight")) {
             LockSupport.parkNanos(10_000_000_000L);
+            assertFalse(Thread.interrupted(), report);
             report = run(1, "beta", "doctor", "--here");
         }
         String command =

@@ -85,9 +85,7 @@ public final class JournalLink {
      * or the pauses between the questions to it would outlast the outage.
      */
     private static long partners(PoolStatus status) {
-        if (status == null) {
-            return HostSet.EMPTY;
-        }
+
         long hosts = records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
         return hosts & status.hbdomain();
     }
@@ -100,7 +98,11 @@ public final class JournalLink {
         JournalExchange exchange = current.exchange.get();
         JournalCodec codec = current.codec.get();
         long before = store.log().position();
-        exchange.talkTo(partners(online.get()), world.nanoTime());
+        PoolStatus status = online.get();
+        // An agent that is leaving keeps its partners. Otherwise the next master would record its last events again.
+        if (status != null) {
+            exchange.talkTo(partners(status), world.nanoTime());
+        }
         for (int left = received.size(); left > 0; left--) {
             Datagram datagram = received.remove();
             byte[] content = codec.decode(datagram.bytes, datagram.source);
