@@ -158,13 +158,15 @@ class ReadmeExampleE2E {
                         0, entry -> entry.what().matches(".*(Exception in thread|the example ended with (?!143)).*")),
                 timeline::transcript);
         return pool.machines().stream()
-                .allMatch(machine -> lastLine(timeline, machine.name(), "This host is ")
+                .allMatch(machine -> lastState(timeline, machine.name())
                         .matches(".*watchdog is armed. The liveset is (10\\.9\\.0\\.\\d, ){3}.*"));
     }
 
-    /** Returns the host's last line with this text, or the first line of a later boot. */
-    private static String lastLine(Timeline timeline, String host, String text) {
-        return timeline.last(entry -> entry.is(host, text) || entry.is(host, "BOOT h"))
+    /** Returns the host's last line about its state, or the first line of a later boot. */
+    private static String lastState(Timeline timeline, String host) {
+        return timeline.last(entry -> entry.is(host, "This host is online")
+                        || entry.is(host, "This host is offline")
+                        || entry.is(host, "BOOT h"))
                 .map(Entry::what)
                 .orElse("");
     }

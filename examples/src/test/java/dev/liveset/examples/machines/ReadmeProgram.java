@@ -54,7 +54,7 @@ final class ReadmeProgram {
             String mvn = "mvn -q -Dmaven.repo.local=" + privateRepository(outside);
             Path clone = outside.resolve("liveset");
             run(outside, "git clone -q --depth 1 " + CHECKOUT.toUri() + " liveset");
-            run(clone, mvn + find(clone, "`mvn -q( [^`]*install)`"));
+            run(clone, mvn + find(clone, "`mvn -q( [^`]*io-native/linux[^`]*install)`"));
 
             Path project = outside.resolve("example");
             writeSources(clone, project.resolve("src/main/java"));

@@ -56,12 +56,14 @@ class XenHostsE2E extends XenMachinesTest {
         double begun = timeline.note("test", "xl creates a guest");
         // The guest waits for a root disk that never comes, but its kernel already obeys a request to shut down.
         host.run(
-                "/usr/sbin/xl create /dev/null 'name=\"stray\"' 'kernel=\"/usr/lib/vmlinux\"' 'extra=\"root=/dev/xvdz rootwait\"' memory=128");
+                "/usr/sbin/xl create /dev/null 'name=\"stray\"' 'kernel=\"/usr/lib/vmlinux\"' 'extra=\"root=/dev/xvdz rootwait"
+                        + " quiet mitigations=off init_on_alloc=0 cryptomgr.notests audit=0\"' memory=128 >/dev/console 2>&1");
         Entry report =
                 timeline.await("it is reported", begun, GUEST_SECONDS, entry -> entry.is(host.name(), "guest stray"));
         String advised = report.what().substring(report.what().indexOf("xl shutdown"));
-        host.run("while /usr/sbin/" + advised
-                + "; /usr/sbin/xl domid stray; do sleep 5; done; echo stray has ended >/dev/console");
+        // A guest that has already crashed must not count as shut down.
+        host.run("if /usr/sbin/xl domid stray; then while /usr/sbin/" + advised
+                + "; /usr/sbin/xl domid stray; do sleep 5; done; echo stray has ended; fi >/dev/console 2>&1");
         timeline.await(
                 "the advice has ended it", begun, GUEST_SECONDS, entry -> entry.is(host.name(), "stray has ended"));
         allIsWellAgain();

@@ -50,7 +50,7 @@ class EtcdPoolIT {
             boot(host);
             await(other, "status", "3 of 3 hosts online");
         }
-        assertEquals("", pool.type("grep -i 'fences itself' *.log").text());
+        assertEquals("", pool.type("grep -iE 'fences itself|fencing: ' *.log").text());
     }
 
     private void startPool(List<String> hosts) throws Exception {
