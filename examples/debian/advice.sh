@@ -79,7 +79,8 @@ step_power_drill() {
     wait $drill
     await_boot beta "${machine_boots[beta]}"
     on alpha "liveset host on --wait beta"
-    on alpha "liveset doctor --here >report && ! grep -E 'fence agent|module of the watchdog' report"
+    on alpha "liveset doctor --here" | tee "$RUN/doctor"
+    if grep -qE 'fence agent|module of the watchdog' "$RUN/doctor"; then fail "doctor still warns of the fence agent or the watchdog"; fi
     expect 0 beta
     expect_stayed
 }
