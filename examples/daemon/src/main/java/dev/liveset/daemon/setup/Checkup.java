@@ -217,7 +217,7 @@ public final class Checkup {
                         "The fence agent for " + host.name()
                                 + " is not used, because it has passed no drill with that machine.",
                         "The drill CUTS THE POWER of that host, so run it while the host is in maintenance: "
-                                + ShellWords.command("power-drill", host.name(), "--cut-its-power")));
+                                + ShellWords.command("power-drill", host.name()) + " --cut-its-power"));
             }
         }
     }
