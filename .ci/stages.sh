@@ -182,7 +182,7 @@ stage_large() { slow_tests -pl core/member -am -Dsurefire.includes="$LARGE"; }
 
 stage_xen() { scenarios 'Xen*'; }
 
-# The machines are stopped after a failure too, because the next stage needs the cores. Their consoles go into the log.
+# The machines are stopped after a failure too, because the next stage needs the cores. Their last words go into the log.
 stage_debian() (
     if [[ $1 == iscsi ]]; then
         released=$(.ci/released-jar $FIRST_RELEASE) || exit
@@ -193,5 +193,6 @@ stage_debian() (
     trap 'examples/debian/run "$released" stop' EXIT
     bounded examples/debian/run "$released" "$1" && exit
     tail -n 100 "${LIVESET_DEBIAN_DIR:-/var/tmp/liveset-debian}"/run/*.console
+    bounded examples/debian/run "$released" report
     exit 1
 )
