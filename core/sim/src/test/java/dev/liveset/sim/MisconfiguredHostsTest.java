@@ -9,6 +9,8 @@ import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +79,40 @@ class MisconfiguredHostsTest {
         Violation violation =
                 ours.withBug(PlantedBug.COPY_DOES_NOT_WAIT).play(timeline, 1).violation();
         assertEquals("FencedIsDead", violation.checker());
+    }
+
+    /** h1 misses the table of h2, and writes what it remembers of it. It loses its power before it is master. */
+    @Test
+    void shouldKeepTheLastMastersTableAfterAStartWithTooShortAHostList() {
+        Simulation ours = new Simulation(SimPools.fast(2), SimSettings.calm());
+        List<String> timeline = new ArrayList<>(List.of(
+                "0 power-on h1",
+                "0 power-on h2",
+                "8 enable-ha",
+                "8 define-vm 1",
+                "8 start-vm 1 h2",
+                "8 tolerate 1",
+                "10 power-off h1 for 10",
+                "30 power-off h1 for 1",
+                "30 power-off h2 for 30",
+                "30 other-hosts h1 for 20"));
+        double written = ours
+                .play(
+                        Stream.concat(timeline.stream(), Stream.of("49 power-off h1 for 11"))
+                                .toList(),
+                        1)
+                .story()
+                .stream()
+                .filter(line -> line.contains("The statefile holds older content"))
+                .mapToDouble(line -> Double.parseDouble(line.strip().split(" ", 2)[0]))
+                .findFirst()
+                .orElseThrow();
+        timeline.addAll(List.of(
+                String.format(Locale.ROOT, "%.3f power-off h1 for 20", written + 0.1), "90 expect-vm-among 1 all"));
+
+        RunReport report = ours.play(timeline, 1);
+
+        assertNull(report.violation(), () -> String.join("\n", report.story()));
     }
 
     @Test

@@ -177,7 +177,8 @@ final class EpochAcquisition {
                     see(claim.permit().epoch());
                 }
             }
-            newest = later(regionCache.table(host), newest);
+            PoolTable stored = regionCache.table(host);
+            newest = isOriginalOf(newest, stored, host) ? stored : later(stored, newest);
         }
         newest = later(table.durable(), newest); // A late write may hide this host's table on disk.
         PoolTable followed = settings.highWater().table();
@@ -197,6 +198,14 @@ final class EpochAcquisition {
         }
         boolean isOwn = newest.epoch() == 0 || Permit.epochMaster(newest.epoch()) == settings.self();
         return isOwn ? RuleBranch.E1_OWN_TABLE_GOES_ON : RuleBranch.E1_TABLE_OF_ANOTHER_COPIED;
+    }
+
+    /** A copy from another host's memory has the same numbers, but lacks any host that its writer did not know. */
+    private static boolean isOriginalOf(PoolTable copy, PoolTable stored, int host) {
+        return stored != null
+                && stored.epoch() == copy.epoch()
+                && stored.sequence() == copy.sequence()
+                && Permit.epochMaster(stored.epoch()) == host;
     }
 
     private PoolTable later(PoolTable candidate, PoolTable newest) {
