@@ -39,7 +39,6 @@ class ReplayDeterminismTest {
     @TempDir
     Path directory;
 
-    private final List<RecordedAgent> agents = new ArrayList<>();
     private long steps;
     private long fences;
     private long starts;
@@ -84,7 +83,7 @@ class ReplayDeterminismTest {
     }
 
     private void record(Schedule schedule, HostRecorder.Mode mode, Path folder) {
-        int before = agents.size();
+        List<RecordedAgent> agents = new ArrayList<>();
         try (SimPool pool = new SimPool(schedule.pool(), schedule.settings(), schedule.seed(), false)) {
             pool.births().watchBy((agent, config, settings) -> {
                 Path own = folder.resolve("host" + config.self());
@@ -100,7 +99,7 @@ class ReplayDeterminismTest {
             pool.runUntil(schedule.endOfFaultsNanos());
             assertNull(pool.claims().violation());
         }
-        agents.subList(before, agents.size()).forEach(RecordedAgent::close);
+        agents.forEach(RecordedAgent::close);
     }
 
     private void replayAll(Path folder) throws IOException {
