@@ -13,6 +13,7 @@ import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
 import dev.liveset.recovery.support.WakeTime;
+import java.util.Comparator;
 
 /**
  * Rule E1: starts a new master's epoch. The holder of the master lock reads every region, takes an epoch higher than
@@ -33,6 +34,12 @@ final class EpochAcquisition {
     }
 
     private static final long REPORT_AFTER_NANOS = 10_000_000_000L;
+
+    /** Of two copies of one table, the fuller one wins. A copy from a host's memory lacks whatever concerns the hosts that were missing from its list. */
+    private static final Comparator<PoolTable> NEWEST_LAST = Comparator.comparingLong(PoolTable::sequence)
+            .thenComparingLong(PoolTable::epoch)
+            .thenComparingLong(EpochAcquisition::assignedVms)
+            .thenComparingInt(PoolTable::hostFailuresToTolerate);
 
     private final RecoverySettings settings;
     private final RegionCache regionCache;
@@ -177,8 +184,7 @@ final class EpochAcquisition {
                     see(claim.permit().epoch());
                 }
             }
-            PoolTable stored = regionCache.table(host);
-            newest = isOriginalOf(newest, stored, host) ? stored : later(stored, newest);
+            newest = later(regionCache.table(host), newest);
         }
         newest = later(table.durable(), newest); // A late write may hide this host's table on disk.
         PoolTable followed = settings.highWater().table();
@@ -200,22 +206,18 @@ final class EpochAcquisition {
         return isOwn ? RuleBranch.E1_OWN_TABLE_GOES_ON : RuleBranch.E1_TABLE_OF_ANOTHER_COPIED;
     }
 
-    /** A copy from another host's memory has the same numbers, but lacks any host that its writer did not know. */
-    private static boolean isOriginalOf(PoolTable copy, PoolTable stored, int host) {
-        return stored != null
-                && stored.epoch() == copy.epoch()
-                && stored.sequence() == copy.sequence()
-                && Permit.epochMaster(stored.epoch()) == host;
-    }
-
     private PoolTable later(PoolTable candidate, PoolTable newest) {
         if (candidate == null) {
             return newest;
         }
         see(candidate.epoch());
-        boolean isLater = candidate.sequence() > newest.sequence()
-                || candidate.sequence() == newest.sequence() && candidate.epoch() > newest.epoch();
-        return isLater ? candidate : newest;
+        return NEWEST_LAST.compare(candidate, newest) > 0 ? candidate : newest;
+    }
+
+    private static long assignedVms(PoolTable table) {
+        return table.vms().stream()
+                .filter(vm -> vm.assignment() != null && !vm.gone())
+                .count();
     }
 
     private void see(long epoch) {
