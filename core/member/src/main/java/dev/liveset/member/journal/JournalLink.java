@@ -86,6 +86,7 @@ public final class JournalLink {
      */
     private static long partners(PoolStatus status) {
 
+
         long hosts = records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
         return hosts & status.hbdomain();
     }
