@@ -39,6 +39,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members in this process, with real files, sockets and threads. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -87,6 +90,10 @@ class MemberTest {
         return machine.builder().createIfMissing("Office", TestMachine.TIMINGS, 10);
     }
 
+        private static String addressOf(TestMachine machine) {
+        return "127.0.0.1:" + machine.address.getPort();
+    }
+
     private static LivesetException failure(CompletableFuture<?> future) {
         return assertInstanceOf(
                 LivesetException.class,
@@ -107,13 +114,35 @@ class MemberTest {
         assertEquals(CommandResult.Status.DONE, command.join().status(), command.join()::sentence);
     }
 
+        /** A pool sorts its hosts by id, so the one that creates it may have any place. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "0, true", "1, true"})
+    void shouldNeedOnlyItsOwnAddressToCreateAPool(int place, boolean isOwnTaken) throws IOException {
+        List<TestMachine> sorted = Stream.of(machine("a", 1), machine("b", 2))
+                .sorted(Comparator.comparing(
+                        one -> HostAddress.parse(addressOf(one)).id()))
+                .toList();
+        TestMachine creator = sorted.get(place);
+        TestMachine other = sorted.get(1 - place);
+        Path statefile = root.resolve("created");
+        try (DatagramSocket taken = new DatagramSocket((isOwnTaken ? creator : other).address)) {
+            Member member = start(creator.builder()
+                    .statefile(statefile.toString())
+                    .createIfMissing("Office", List.of(addressOf(creator), addressOf(other)))
+                    .self(addressOf(creator)));
+
+            String refusal = taken.getLocalPort() + " cannot be used";
+            await(() -> Files.exists(statefile) || member.problem().orElse("").contains(refusal));
+
+            assertEquals(!isOwnTaken, Files.exists(statefile), member.problem()::toString);
+        }
+    }
+
     @Test
     @Tag("slow")
     void shouldCreateAWholePoolAndUndoNothingAtTheNextBoot() {
         List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2), machine("c", 3));
-        List<String> hosts = machines.stream()
-                .map(one -> "127.0.0.1:" + one.address.getPort())
-                .toList();
+        List<String> hosts = machines.stream().map(MemberTest::addressOf).toList();
         Supplier<List<Member>> boot = () -> Stream.of(1, 2, 0)
                 .map(at -> start(machines.get(at)
                         .builder()
@@ -153,9 +182,7 @@ class MemberTest {
     @Tag("slow")
     void shouldSetTheTargetOfANewPoolWhenItGetsItsSecondHost() {
         List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2));
-        List<String> hosts = machines.stream()
-                .map(one -> "127.0.0.1:" + one.address.getPort())
-                .toList();
+        List<String> hosts = machines.stream().map(MemberTest::addressOf).toList();
         Member first = start(machines.get(0)
                 .builder()
                 .createIfMissing("Office", hosts.subList(0, 1))
@@ -172,9 +199,7 @@ class MemberTest {
     @Tag("slow")
     void shouldAllowMaintenanceOfOneOfTwoHostsUnderTheDefaultTarget() {
         List<TestMachine> machines = List.of(machine("a", 1), machine("b", 2));
-        List<String> hosts = machines.stream()
-                .map(one -> "127.0.0.1:" + one.address.getPort())
-                .toList();
+        List<String> hosts = machines.stream().map(MemberTest::addressOf).toList();
         Member first =
                 start(machines.get(0).builder().createIfMissing("Office", hosts).self(hosts.get(0)));
         Member second =

@@ -101,8 +101,9 @@ final class PoolDiscovery {
     /** The statefile overrides the settings, so a mistake that reached it could not be corrected there any more. */
     private PoolConfig requireRunnable(PoolConfig pool) {
         if (settings.heartbeat() == null) {
-            try (HeartbeatChannel channel = world.openChannel(pool, 0)) {
-                List<InetSocketAddress> own = pool.host(0).addresses();
+                        int self = pool.indexOf(settings.self().id());
+            try (HeartbeatChannel channel = world.openChannel(pool, self)) {
+                List<InetSocketAddress> own = pool.host(self).addresses();
                 for (int network = 0; network < own.size(); network++) {
                     if (channel.silentOn(network) != HostSet.EMPTY) {
                         throw new LivesetException(
