@@ -90,7 +90,7 @@ class MemberTest {
         return machine.builder().createIfMissing("Office", TestMachine.TIMINGS, 10);
     }
 
-        private static String addressOf(TestMachine machine) {
+    private static String addressOf(TestMachine machine) {
         return "127.0.0.1:" + machine.address.getPort();
     }
 
@@ -114,7 +114,7 @@ class MemberTest {
         assertEquals(CommandResult.Status.DONE, command.join().status(), command.join()::sentence);
     }
 
-        /** A pool sorts its hosts by id, so the one that creates it may have any place. */
+    /** A pool sorts its hosts by id, so the one that creates it may have any place. */
     @ParameterizedTest
     @CsvSource({"0, false", "1, false", "0, true", "1, true"})
     void shouldNeedOnlyItsOwnAddressToCreateAPool(int place, boolean isOwnTaken) throws IOException {

@@ -86,7 +86,6 @@ public final class JournalLink {
      */
     private static long partners(PoolStatus status) {
 
-
         long hosts = records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
         return hosts & status.hbdomain();
     }

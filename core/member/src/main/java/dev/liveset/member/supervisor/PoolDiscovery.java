@@ -101,7 +101,7 @@ final class PoolDiscovery {
     /** The statefile overrides the settings, so a mistake that reached it could not be corrected there any more. */
     private PoolConfig requireRunnable(PoolConfig pool) {
         if (settings.heartbeat() == null) {
-                        int self = pool.indexOf(settings.self().id());
+            int self = pool.indexOf(settings.self().id());
             try (HeartbeatChannel channel = world.openChannel(pool, self)) {
                 List<InetSocketAddress> own = pool.host(self).addresses();
                 for (int network = 0; network < own.size(); network++) {

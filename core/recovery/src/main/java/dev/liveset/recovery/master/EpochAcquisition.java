@@ -35,7 +35,7 @@ final class EpochAcquisition {
 
     private static final long REPORT_AFTER_NANOS = 10_000_000_000L;
 
-        /**
+    /**
      * Of two copies of one table, the fuller one wins. A copy from a host's memory lacks whatever concerns the hosts
      * that were missing from its list.
      */
