@@ -64,9 +64,9 @@ public final class PoolAddresses {
                     + " list the networks in the same order" + network;
         }
         if (own.isLoopbackAddress() != other.isLoopbackAddress()) {
-            return subject(host, address)
-                    + " would mix loopback addresses, which never leave their machine, with others;"
-                    + " give it an address in the network of the other hosts" + network;
+            return (own.isLoopbackAddress() ? subject(host, address) : subject(peer, peerAddress))
+                    + " is a loopback address, which no other machine can reach; give that host its IP address in the"
+                    + " network of the other hosts. A name will not do if /etc/hosts maps it to 127.0.1.1.";
         }
         return null;
     }

@@ -42,7 +42,7 @@ final class PoolFileReader {
     private final Path file;
     private final List<LivesetException> mistakes = new ArrayList<>();
     private final SettingsFile settings;
-    /** By key, whose order is that of the hosts in the pool. */
+    /** By key. */
     private final Map<String, HostConfig> hosts = new TreeMap<>();
     /** The key of the host that has each id and address. */
     private final Map<Object, String> taken = new HashMap<>();
