@@ -113,6 +113,7 @@ public class CycleBenchmark {
             value = 1,
             jvmArgsAppend = {
                 "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
                 "-Xms16m",
                 "-Xmx256m",
                 "-XX:CompileCommand=quiet",

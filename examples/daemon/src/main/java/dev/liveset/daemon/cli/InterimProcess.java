@@ -24,7 +24,11 @@ public final class InterimProcess {
 
     static ProcessHandle start(Path config, SystemdUnit unit) throws IOException {
         List<String> options = new ArrayList<>(List.of(
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "--enable-native-access=ALL-UNNAMED"));
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-XX:TieredStopAtLevel=1",
+                "-Xmx256m",
+                "--enable-native-access=ALL-UNNAMED"));
         if (Files.exists(Path.of("/", StatePaths.CLASS_ARCHIVE))) {
             options.addAll(List.of("-XX:SharedArchiveFile=/" + StatePaths.CLASS_ARCHIVE, "-Xlog:disable"));
         }
