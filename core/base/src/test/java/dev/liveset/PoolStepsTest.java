@@ -64,6 +64,14 @@ class PoolStepsTest {
                 .contains(words));
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.1.1, 10.0.0.2, h1", "10.0.0.1, 127.0.1.1, h2"})
+    void shouldNameTheHostThatHasALoopbackAddress(String first, String second, String named) {
+        String problem = PoolAddresses.problem(pool(QUICK, host(1, first), host(2, second)));
+
+        assertTrue(problem.contains("of host " + named + " is a loopback address"), problem);
+    }
+
     @Test
     void shouldRefuseALaterStepBeforeTheFirstOneIsTaken() {
         PoolConfig two = pool(QUICK, host(1, "10.0.0.1", "10.1.0.1")).withPolicy(PoolConfig.Policy.MAJORITY);
