@@ -40,10 +40,11 @@ public final class LinuxHost {
      * @param directory holds this host's state and the record of its drill; it must survive a reboot
      */
     public static LinuxHost in(Path directory) {
-        return new LinuxHost(
-                directory,
-                HardwareWatchdogConfig.at(Path.of("/dev/watchdog")),
-                text -> LoggerFactory.getLogger("dev.liveset").warn(text));
+        return new LinuxHost(directory, HardwareWatchdogConfig.at(Path.of("/dev/watchdog")), LinuxHost::log);
+    }
+
+    private static void log(String warning) {
+        LoggerFactory.getLogger("dev.liveset").warn(warning);
     }
 
     /** Returns a copy with other watchdog settings. If they name no drill record, it stays in the directory. */
@@ -86,6 +87,7 @@ public final class LinuxHost {
     public Member.Builder member() {
         JavaInstallation.outliveUpdates();
         JavaInstallation.keepNativeLibraryIn(directory);
+        JvmCounters.warning().ifPresent(LinuxHost::log);
         BootClock clock = new BootClock();
         Set<String> warned = ConcurrentHashMap.newKeySet();
         return Member.builder()

@@ -85,7 +85,6 @@ public final class JournalLink {
      * or the pauses between the questions to it would outlast the outage.
      */
     private static long partners(PoolStatus status) {
-
         long hosts = records(status) ? HostSet.without(status.liveset(), status.host()) : HostSet.of(recorder(status));
         return hosts & status.hbdomain();
     }
