@@ -53,6 +53,7 @@ class JavaInstallationTest {
                 System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", "");
         Process application = new ProcessBuilder(
                         directory + "/jdk/bin/java",
+                        "-XX:-UsePerfData",
                         "-Djna.nounpack=true",
                         "-cp",
                         classPath,
