@@ -92,6 +92,28 @@ public final class LibvirtChecks {
     public static Finding migration(String other, String uri, Function<String, LibvirtDomains> open)
             throws InterruptedException {
         try (LibvirtDomains there = open.apply(withoutTerminal(uri))) {
+            return reach(there, other, uri);
+        }
+    }
+
+    /** Also compares the system UUID of the other host with that of {@code here}. */
+    public static Finding migration(
+            LibvirtDomains here, String other, String uri, Function<String, LibvirtDomains> open)
+            throws IOException, InterruptedException {
+        try (LibvirtDomains there = open.apply(withoutTerminal(uri))) {
+            Finding reached = reach(there, other, uri);
+            return reached.level() == Finding.Level.OK
+                            && !here.systemUuid().isEmpty()
+                            && here.systemUuid().equals(there.systemUuid())
+                    ? Finding.problem(
+                            "VMs cannot migrate to " + other + ", because it has the same system UUID as this host.",
+                            "On both, set host_uuid_source = \"machine-id\" in libvirtd.conf or virtqemud.conf, and restart that service.")
+                    : reached;
+        }
+    }
+
+    private static Finding reach(LibvirtDomains there, String other, String uri) throws InterruptedException {
+        try {
             there.connect();
             return Finding.ok("This host reaches libvirt on " + other + " for migrations.");
         } catch (IOException e) {
@@ -100,22 +122,6 @@ public final class LibvirtChecks {
                     isSsh(uri)
                             ? "Let root log in there with a key: ssh-copy-id " + ShellWords.quote("root@" + other)
                             : "Test the connection as root: virsh -c " + ShellWords.quote(uri) + " list");
-        }
-    }
-
-    /** Also compares the system UUID of the other host with that of {@code here}. */
-    public static Finding migration(
-            LibvirtDomains here, String other, String uri, Function<String, LibvirtDomains> open)
-            throws IOException, InterruptedException {
-        Finding reached = migration(other, uri, open);
-        try (LibvirtDomains there = open.apply(withoutTerminal(uri))) {
-            return reached.level() == Finding.Level.OK
-                            && !here.systemUuid().isEmpty()
-                            && here.systemUuid().equals(there.systemUuid())
-                    ? Finding.problem(
-                            "VMs cannot migrate to " + other + ", because it has the same system UUID as this host.",
-                            "On both, set host_uuid_source = \"machine-id\" in libvirtd.conf or virtqemud.conf, and restart that service.")
-                    : reached;
         }
     }
 
