@@ -3,12 +3,8 @@ package dev.liveset.examples.pool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.liveset.LivesetException;
-import dev.liveset.examples.CommandRun;
 import dev.liveset.examples.ToolProcess;
-import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.control.SocketClient;
@@ -16,88 +12,24 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** From nothing to a protected VM, with real daemons and libvirt's mock driver, in which a domain 'test' is running. */
 @Timeout(240)
 @Tag("slow")
-class SetupIT {
+class SetupIT extends CreatedPoolTest {
     private static final String NEW_ID = "00000000-0000-4000-8000-000000000001";
-
-    @TempDir
-    Path directory;
-
-    private final List<ToolProcess> daemons = new ArrayList<>();
-    private final CommandRun tool = new CommandRun();
-
-    @BeforeEach
-    void requireLibvirt() {
-        try {
-            LibvirtHypervisor.builder(directory).build().close();
-        } catch (LivesetException e) {
-            abort(e.getMessage());
-        }
-    }
-
-    @AfterEach
-    void endDaemons() throws InterruptedException {
-        for (ToolProcess daemon : daemons) {
-            daemon.close();
-            daemon.awaitExit(30);
-        }
-    }
-
-    private static void assertSays(String expected, String output) {
-        assertTrue(output.contains(expected), output);
-    }
-
-    private String config(String host) {
-        return directory.resolve(host + ".conf").toString();
-    }
-
-    private String run(int code, String host, String... words) {
-        List<String> arguments = new ArrayList<>(List.of(words));
-        arguments.addAll(List.of("--config", config(host)));
-        tool.out.getBuffer().setLength(0);
-        tool.err.getBuffer().setLength(0);
-        assertEquals(code, tool.run(arguments.toArray(String[]::new)), () -> tool.out + "\n" + tool.err);
-        return tool.out + "" + tool.err;
-    }
-
-    private String setUp(int code, String host, String name, String ip, String... words) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(words));
-        arguments.addAll(List.of("--name", name, "--address", freeAddress(ip), "--memory", "16 GiB", "--no-watchdog"));
-        arguments.addAll(List.of(
-                "--set",
-                "state-dir=" + directory.resolve(host),
-                "--set",
-                "run-dir=" + directory.resolve("run-" + host)));
-        return run(code, host, arguments.toArray(String[]::new));
-    }
-
-    private static String freeAddress(String ip) throws IOException {
-        try (DatagramSocket probe = new DatagramSocket(0, InetAddress.getByName(ip))) {
-            return ip + ":" + probe.getLocalPort();
-        }
-    }
 
     /** In a token of 0.2.0, the first field is the key file. */
     private String asOfRelease2(String token) throws IOException {
@@ -110,13 +42,6 @@ class SetupIT {
             out.write(old.getBytes(StandardCharsets.UTF_8));
         }
         return "lvt1-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
-    }
-
-    private ToolProcess start(String host) throws Exception {
-        ToolProcess daemon = ToolProcess.start("host", "--config", config(host));
-        daemons.add(daemon);
-        daemon.awaitLine(line -> line.endsWith(" joined"), 90);
-        return daemon;
     }
 
     @Test
