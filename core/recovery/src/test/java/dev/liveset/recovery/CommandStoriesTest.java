@@ -275,6 +275,18 @@ class CommandStoriesTest {
     }
 
     @Test
+    void shouldAskToWaitForAVmThatIsStartingAndThenMoveIt() {
+        RecoveryFixture fixture = MasterFixture.acting(3);
+        MasterFixture.start(fixture, vm(ONE, 512, Protection.RESTART), 1);
+        assertSays("on its way to host host1", refused(fixture, new PoolCommand.MoveVm(ONE, 2)));
+        MasterFixture.claims(fixture, ONE, ClaimState.CLAIMED);
+        assertSays("on its way to host host1", refused(fixture, new PoolCommand.MoveVm(ONE, 2)));
+        MasterFixture.claims(fixture, ONE, ClaimState.RUNNING);
+        done(fixture, new PoolCommand.MoveVm(ONE, 2));
+        assertEquals(2, record(fixture, ONE).move().host());
+    }
+
+    @Test
     void shouldNotStartOnAHostWhoseWatchdogDoesNotRun() {
         RecoveryFixture fixture = MasterFixture.acting(2);
         fixture.peer(1, 5, 9, false, fixture.ownTable.epoch(), List.of(), List.of());

@@ -206,7 +206,7 @@ class UnsettledVmTest {
         VmRecord assigned = record(fixture, MasterFixture.TWO);
         done(fixture, new PoolCommand.StartVm(MasterFixture.TWO, 1));
         assertTrue(
-                refused(fixture, new PoolCommand.MoveVm(MasterFixture.TWO, 1)).contains("does not run"));
+                refused(fixture, new PoolCommand.MoveVm(MasterFixture.TWO, 1)).contains("on its way to host host2"));
         assertEquals(assigned, record(fixture, MasterFixture.TWO));
     }
 }

@@ -241,7 +241,7 @@ final class MachinePool implements AutoCloseable {
         }
     }
 
-    /** A host that has just come back is refused until the master has heard that it is armed. */
+    /** The move is refused until the master has heard that the destination is armed, and that the VM has started. */
     void move(String vm, Machine to) {
         timeline.awaitThat(
                 to.name() + " takes " + vm,

@@ -349,7 +349,10 @@ final class TableEditor {
             return Refusal.MAY_STILL_RUN.of(record.name());
         }
         if (!record.isToRunNow() || source == null || source.state() != ClaimState.RUNNING) {
-            return Refusal.NOTHING_TO_MOVE.of(record.name(), where);
+            boolean isStarting = record.isToRunNow() && !assignmentFacts.isEnded(vm, assignment, view);
+            return isStarting && (source == null || source.state() != ClaimState.UNKNOWN)
+                    ? Refusal.ALREADY_MOVING.of(record.name(), settings.name(assignment.host()))
+                    : Refusal.NOTHING_TO_MOVE.of(record.name(), where);
         }
         if (assignment.host() == toHost) {
             if (table.hasQueuedMove(record)) {
