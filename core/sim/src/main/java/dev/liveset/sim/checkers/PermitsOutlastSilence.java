@@ -22,6 +22,8 @@ final class PermitsOutlastSilence extends Checker {
 
     private final Manifest[] manifests;
     private final PoolTable[] tables;
+    /** Whether the host is writing that it will disarm. Until that lands, its watchdog runs, and so silence is proof. */
+    private final boolean[] isDisarming;
     /** Permits that were given to a host without a watchdog, which has not reacted to them yet. */
     private final Set<Given> open = new HashSet<>();
 
@@ -31,16 +33,30 @@ final class PermitsOutlastSilence extends Checker {
         super(pool);
         manifests = new Manifest[pool.hosts().size()];
         tables = new PoolTable[manifests.length];
+        isDisarming = new boolean[manifests.length];
     }
 
     @Override
     public void onEffect(SimHost host, Effect effect) {
         if (effect instanceof Effect.WriteManifest write) {
+            Manifest last = manifests[host.index()];
+            isDisarming[host.index()] = !write.manifest().armed()
+                    && host.watchdog().armed()
+                    && (isDisarming[host.index()] || last != null && last.armed());
             manifests[host.index()] = write.manifest();
             open.removeIf(given -> !isOpen(given));
         } else if (effect instanceof Effect.WriteTable write) {
             permits.of(write.table(), (vm, permit) -> onPermit(host, write.table(), vm, permit));
             tables[host.index()] = write.table();
+        } else if (effect instanceof Effect.DisarmWatchdog) {
+            isDisarming[host.index()] = false;
+        }
+    }
+
+    @Override
+    public void onLanded(SimHost host, Effect effect) {
+        if (effect instanceof Effect.WriteManifest write && !write.manifest().armed()) {
+            isDisarming[host.index()] = false;
         }
     }
 
@@ -65,7 +81,7 @@ final class PermitsOutlastSilence extends Checker {
             boolean isConfirmed = !HostSet.contains(master.config().countedHosts(), former)
                     || table.confirmedDead().stream().anyMatch(word -> word.host() == former);
             boolean isAdopted = pool.host(permit.host()).hypervisor().wasBrought(vm.vm());
-            if (former != permit.host() && vm.desiredRunning() && !isConfirmed && !isAdopted) {
+            if (former != permit.host() && vm.desiredRunning() && !isConfirmed && !isAdopted && !isDisarming[former]) {
                 violated(master.name() + " gives VM " + vm.name() + " away while "
                         + pool.host(former).name() + " may still start it without a watchdog");
             }
