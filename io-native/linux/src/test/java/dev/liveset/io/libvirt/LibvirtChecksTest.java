@@ -46,7 +46,7 @@ class LibvirtChecksTest {
 
     @Test
     void shouldReportAHostThatItCannotReach() throws Exception {
-        Finding found = checkMigrationTo("test://" + directory.resolve("missing.xml"));
+        Finding found = checkMigrationTo("qemu+unix:///system?socket=" + directory.resolve("missing"));
 
         assertEquals(Finding.Level.PROBLEM, found.level());
         assertTrue(found.what().startsWith("VMs cannot migrate to beta: "), found.what());
