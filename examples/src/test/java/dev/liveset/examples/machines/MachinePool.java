@@ -88,10 +88,10 @@ final class MachinePool implements AutoCloseable {
         command("ha on");
     }
 
-    /** Adds the VM that belongs on this host, and starts it there. */
+    /** Adds the VM that belongs on this host, and waits until the pool has started it there. */
     void startVmOf(Machine home) {
         command("vm add " + vmOf(home) + " 256MiB");
-        command("vm start " + vmOf(home) + " " + home.name());
+        command("--wait vm start " + vmOf(home) + " " + home.name());
     }
 
     /** Prefers RAM, because a busy disk on the real machine would look like hanging storage. */
@@ -232,7 +232,15 @@ final class MachinePool implements AutoCloseable {
         for (Machine home : machines) {
             String vm = vmOf(home);
             if (!whereIs(vm).orElse(home.name()).equals(home.name())) {
+                double begun = timeline.now();
                 move(vm, home);
+                // A guest reports its start before the pool has finished the move, which the next fault must not meet.
+                String done = "migrate " + vm + " to " + home.name() + ". Done.";
+                timeline.await(
+                        "the move of " + vm + " is done",
+                        begun,
+                        COMMAND_SECONDS,
+                        entry -> entry.what().contains(done));
             }
             timeline.awaitThat(
                     vm + " runs on " + home.name(),
@@ -241,7 +249,7 @@ final class MachinePool implements AutoCloseable {
         }
     }
 
-    /** The move is refused until the master has heard that the destination is armed, and that the VM has started. */
+    /** A host that has just come back is refused until the master has heard that it is armed. */
     void move(String vm, Machine to) {
         timeline.awaitThat(
                 to.name() + " takes " + vm,

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.examples.machines.Timeline.Entry;
 import dev.liveset.examples.machines.WriteRecord.Overlap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -64,7 +63,7 @@ abstract class MachinesTest {
             lateWrites.clear();
             pool = MachinePool.of(image(), getClass().getSimpleName() + "-" + poolsStarted, hosts, timings);
             pool.start();
-            homes().forEach(pool::startVmOf);
+            startVms();
             settle();
         }
         begun = pool.timeline().now();
@@ -83,9 +82,9 @@ abstract class MachinesTest {
         return MachineImage.make();
     }
 
-    /** The hosts that have a VM at first. */
-    List<Machine> homes() {
-        return pool.machines();
+    /** Starts the VMs of a new pool. */
+    void startVms() {
+        pool.machines().forEach(pool::startVmOf);
     }
 
     /** The VM that runs on this host between two scenarios. */

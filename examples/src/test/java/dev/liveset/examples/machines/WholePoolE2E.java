@@ -108,7 +108,7 @@ class WholePoolE2E extends MachinesTest {
                 .findFirst()
                 .orElseThrow();
         String vm = pool().vmOf(leaving);
-        pool().move(vm, other);
+        pool().command("--wait vm move " + vm + " " + other.name());
         timeline.awaitThat(
                 vm + " runs on " + other.name(), 30, () -> pool().whereIs(vm).equals(Optional.of(other.name())));
         double left = timeline.note("test", leaving.name() + " is rebooted");

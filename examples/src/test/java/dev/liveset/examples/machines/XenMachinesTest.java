@@ -1,7 +1,5 @@
 package dev.liveset.examples.machines;
 
-import java.util.List;
-
 /** Two Xen hosts with libvirt. They have only one guest, because it is slow to emulate. */
 abstract class XenMachinesTest extends MachinesTest {
     static final String VM = "vm1";
@@ -20,9 +18,11 @@ abstract class XenMachinesTest extends MachinesTest {
         return XenImage.make(isPvh);
     }
 
+    /** The start takes longer than a command may, so {@link #settle} waits for it. */
     @Override
-    List<Machine> homes() {
-        return List.of(pool().machine("h1"));
+    void startVms() {
+        pool().command("vm add " + VM + " 256MiB");
+        pool().command("vm start " + VM + " h1");
     }
 
     @Override
