@@ -643,6 +643,38 @@ class PlannedWorkTest {
         assertEquals("h3", at("db"));
     }
 
+    /** The pool has stopped the VM itself, so it owes the start until the destination has reported it. */
+    @Test
+    void shouldFinishAMoveWhoseDestinationDiesAsHaIsTurnedOff() {
+        moveByRestart();
+        pool.play("slow-calls h3 for 20").runUntil(() -> at("db").equals("h3"));
+
+        loseDestinationAndTurnHaOff();
+
+        assertTrue(Set.of("h1", "h2").contains(at("db")), told("db"));
+    }
+
+    @Test
+    void shouldLeaveAVmDownWithHaOffOnceItsMoveIsDone() {
+        done(moveByRestart().done());
+
+        loseDestinationAndTurnHaOff();
+
+        assertEquals("", at("db"));
+    }
+
+    private VmOrder moveByRestart() {
+        pool = TestPool.of(3).asShipped();
+        start("db", 1, "h2");
+        return operations().migrate(vms.get("db"), host("h3"));
+    }
+
+    private void loseDestinationAndTurnHaOff() {
+        pool.play("power-off h3");
+        done(operations().enableHa(false));
+        pass(180);
+    }
+
     private boolean needsAbsentHost() {
         return pool.await(pool.member("h1").view()).problems().stream()
                 .anyMatch(problem -> problem.code() == Problem.Code.VM_NEEDS_ABSENT_HOST);
