@@ -375,6 +375,8 @@ final class Assembly {
         return new SchedulerCalls(
                 ports::restartVmsOf,
                 fates,
+                futures::status,
+                spec.pool().timings(),
                 spec.vmDeadlines().start().toNanos(),
                 machine.threads(
                         "liveset-scheduler-" + name,

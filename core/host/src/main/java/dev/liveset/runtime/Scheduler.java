@@ -19,7 +19,8 @@ public interface Scheduler {
      * <p>The host may have rebooted and joined again by now. Restart a VM only if the fate of the incarnation in which
      * you started it is {@code FENCED}. That is true of the given incarnation, and usually of all earlier ones.
      *
-     * <p>The master may be entering maintenance, so be ready to start the VMs on another host.
+     * <p>The master may be entering maintenance, and then accepts no VMs. Start them on another host, or throw: such a
+     * master gives up its lock if a member that is not being emptied could take over.
      *
      * <p>Calls about different hosts may run concurrently. A call that exceeds the
      * {@linkplain VmDeadlines#start deadline for starting a VM} is interrupted and repeated.

@@ -152,6 +152,8 @@ class PairMatrixTest {
                 "3/majority/pool/migrate-by-hand:h2/storage-path:h1/-14",
                 // A liveset-only pool learns why a host was removed just after the removal.
                 "3/majority/outside/maintenance:h1/power-cut:h2/+10",
+                // The scheduler starts VMs only on the master, which is being emptied.
+                "2/majority/outside/maintenance:h2/cable:h1/+10",
                 // A host reads the order for a restart late.
                 "2/xenserver/pool/restart-vm:h2/storage-path:h2/-2",
                 // A host that has just started is still suspending when the call gives up.

@@ -1,7 +1,9 @@
 package dev.liveset.runtime.fate;
 
+import dev.liveset.Timings;
 import dev.liveset.agent.Fates;
 import dev.liveset.agent.Input;
+import dev.liveset.agent.PoolStatus;
 import dev.liveset.observer.Fate;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.statefile.BootRecord;
@@ -12,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Calls the application's scheduler for each fenced incarnation that the master has not yet recorded as handled. There
@@ -51,6 +54,8 @@ public final class SchedulerCalls implements AutoCloseable {
 
     private final Port scheduler;
     private final FateAnswers answers;
+    private final Supplier<PoolStatus> status;
+    private final DrainingMaster drainingMaster;
     private final long deadlineNanos;
     private final ExecutorService threads;
     private final Consumer<Input> agent;
@@ -62,12 +67,16 @@ public final class SchedulerCalls implements AutoCloseable {
     public SchedulerCalls(
             Port scheduler,
             FateAnswers answers,
+            Supplier<PoolStatus> status,
+            Timings timings,
             long deadlineNanos,
             ExecutorService threads,
             Consumer<Input> agent,
             BoundedLog log) {
         this.scheduler = scheduler;
         this.answers = answers;
+        this.status = status;
+        drainingMaster = new DrainingMaster(timings);
         this.deadlineNanos = deadlineNanos;
         this.threads = threads;
         this.agent = agent;
@@ -122,9 +131,17 @@ public final class SchedulerCalls implements AutoCloseable {
         } else if (loss.call != null && (isDue || loss.call.isDone())) {
             if (loss.call.cancel(true)) {
                 warn(loss, "it did not return within " + deadlineNanos / 1_000_000 + " ms");
+            } else if (!loss.hasReturned) {
+                drainingMaster.onFailedCall(nowNanos, status.get()).ifPresent(this::yieldMaster);
             }
             pause(nowNanos, loss);
         }
+    }
+
+    private void yieldMaster(Input request) {
+        log.warn("This host accepts no VMs while it is being emptied. It gives up being the master, so that another"
+                + " host calls the scheduler.");
+        agent.accept(request);
     }
 
     private static void pause(long nowNanos, Loss loss) {

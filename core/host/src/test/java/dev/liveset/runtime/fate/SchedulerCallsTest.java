@@ -8,6 +8,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.agent.Fates;
 import dev.liveset.agent.Input;
+import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.QuorumPools;
 import dev.liveset.runtime.support.BoundedLog;
@@ -39,7 +40,15 @@ class SchedulerCallsTest {
     }
 
     private SchedulerCalls calls(SchedulerCalls.Port scheduler, ExecutorService threads) {
-        return new SchedulerCalls(scheduler, answers, DEADLINE, threads, events::add, BoundedLog.unread());
+        return new SchedulerCalls(
+                scheduler,
+                answers,
+                PoolStatusBuilder.ofLiveset(0b111)::build,
+                pool.timings(),
+                DEADLINE,
+                threads,
+                events::add,
+                BoundedLog.unread());
     }
 
     private Fates know(boolean isMaster, BootRecord... records) {
