@@ -96,6 +96,29 @@ class TroubleshootingIT extends CreatedPoolTest {
     }
 
     @Test
+    void shouldRebuildAStatefileThatIsLostTogetherWithTheFirstHost() throws Exception {
+        run(0, "alpha", "host", "set", "alpha", "rack=a1");
+        Path list = Files.writeString(directory.resolve("vms.txt"), run(0, "alpha", "vm", "export"));
+        endDaemons();
+        Files.delete(statefile);
+
+        Path file = Path.of(config("beta"));
+        String text = Files.readString(file);
+        String id = text.replaceFirst("(?s).*\nid += (\\S+).*", "$1");
+        Files.writeString(
+                file, text.replaceFirst("host\\.alpha .*", "host.beta = " + id + " " + freeAddress("127.0.0.42")));
+        edit("beta", "generation", UUID.randomUUID());
+        edit("beta", "statefile", statefile.resolveSibling("statefile2"));
+        assertEquals(0, tool.run("format", "--pool", config("beta")), tool.err::toString);
+        start("beta");
+        assertSays("There is no host 'alpha'", run(2, "beta", "vm", "import", list.toString()));
+        Files.writeString(list, Files.readString(list).replaceFirst("(?m)^host alpha .*\n", ""));
+        run(0, "beta", "vm", "import", list.toString());
+
+        assertSays("order=2", run(0, "beta", "vm", "export"));
+    }
+
+    @Test
     void shouldReturnToASnapshot() throws Exception {
         Path snapshot = Files.copy(statefile, directory.resolve("snapshot"));
         run(0, "alpha", "vm", "set", "test", "order=3");
