@@ -60,7 +60,7 @@ final class HostWait {
     }
 
     CompletableFuture<CommandResult> untilOut() {
-        look(this::whyNotOut);
+        look(this::whyNotOut, view -> CommandResult.OK);
         // The others hear a host's goodbye before its last write, which the power must not cut off.
         Timings timings = current.config().timings();
         return result.thenCompose(out -> new Tasks(world)
@@ -69,23 +69,23 @@ final class HostWait {
     }
 
     CompletableFuture<CommandResult> untilBack() {
-        look(this::whyNotBack);
+        look(this::whyNotBack, this::back);
         return result;
     }
 
-    private void look(Function<PoolView, Optional<Lack>> judge) {
+    private void look(Function<PoolView, Optional<Lack>> judge, Function<PoolView, CommandResult> success) {
         var unused = new Tasks(world)
                 .begin(current::view)
                 .thenAccept(view -> {
                     Optional<Lack> lack = judge.apply(view);
                     if (lack.isEmpty()) {
-                        result.complete(CommandResult.OK);
+                        result.complete(success.apply(view));
                     } else if (isOverdue(lack.get())
                             || current.state() == MemberState.ENDED
                             || current.state() == MemberState.HANDED_OVER) {
                         result.complete(new CommandResult(Status.UNKNOWN, lack.get().sentence));
                     } else if (!result.isDone()) {
-                        world.schedule(LOOK_NANOS, () -> look(judge));
+                        world.schedule(LOOK_NANOS, () -> look(judge, success));
                     }
                 })
                 .exceptionally(failure -> {
@@ -165,7 +165,7 @@ final class HostWait {
                 ? Optional.empty()
                 : lack(
                         name + " is online, but these VMs are not back: " + names(away)
-                                + ". Check that they are not being backed up, that the host accepts VMs and has room for them, and that the pool would still tolerate enough host failures.",
+                                + ". Check that they are not being backed up, and that the host accepts VMs and has room for them.",
                         isBusy ? LONG : SHORT);
     }
 
@@ -174,9 +174,27 @@ final class HostWait {
         boolean isStarting = vm.state() == PoolPicture.VmState.STARTS
                 || record.hold() == VmRecord.Hold.RESUME
                 || picture.table().waitsForItsHost(record);
-        return record.isAssignedTo(host) && isStarting
-                || record.shouldRun()
-                        && record.attributes().get(Attributes.HOME).equals(Integer.toString(host));
+        return record.isAssignedTo(host) && isStarting || belongsHere(record) && !isKeptAway(record);
+    }
+
+    private boolean belongsHere(VmRecord vm) {
+        return vm.shouldRun() && vm.attributes().get(Attributes.HOME).equals(Integer.toString(host));
+    }
+
+    private static boolean isKeptAway(VmRecord vm) {
+        return !vm.attributes().get(Attributes.KEPT_AWAY).isEmpty();
+    }
+
+    /** A VM that the master keeps away is no reason to end a rolling update, so it gets only a warning. */
+    private CommandResult back(PoolView view) {
+        List<VmRecord> away =
+                view.picture().table().vms().stream().filter(this::belongsHere).toList();
+        return away.isEmpty()
+                ? CommandResult.OK
+                : new CommandResult(
+                        Status.DONE,
+                        "These VMs stay on other hosts, because the pool would miss its failure target if they returned to "
+                                + name + ": " + names(away) + ".");
     }
 
     private static String names(List<VmRecord> vms) {

@@ -164,8 +164,9 @@ public final class PoolOperations {
 
     /**
      * Waits until a host is online after a maintenance or a reboot, its watchdog is armed if that of any host is, and its VMs are
-     * back. VMs that have migrated come back only with the pool setting {@code return-vms=yes}. The result is {@code
-     * UNKNOWN}, with the reason, if the host is not online within 15 minutes, or its VMs stay away.
+     * back. VMs that have migrated come back only with the pool setting {@code return-vms=yes}. A VM whose return would
+     * break a target of the pool is not waited for, and the result names it in a warning. The result is {@code UNKNOWN},
+     * with the reason, if the host is not online within 15 minutes, or its other VMs stay away.
      */
     public CompletableFuture<CommandResult> awaitReturn(UUID host) {
         return operations.awaitReturn(host);

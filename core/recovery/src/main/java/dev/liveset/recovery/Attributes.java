@@ -86,6 +86,14 @@ public record Attributes(String text) {
     public static final String HOME = "home";
 
     /**
+     * The key of the master's note that a VM's return to its home would break a target of the pool.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String KEPT_AWAY = "kept-away";
+
+    /**
      * The key of the master's note on a command's move that waits for its turn.
      *
      * @hidden

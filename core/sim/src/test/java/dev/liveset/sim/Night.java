@@ -220,6 +220,10 @@ final class Night {
             var back = operations.awaitReturn(host.id());
             kit.runUntil(() -> back.isDone() || dead >= 0, Duration.ofHours(1));
             kit.world().log().add(index, () -> "# is back: " + back.getNow(null));
+            // Any other result ends the guides' loops.
+            judge.require(
+                    dead >= 0 || back.join().status() == CommandResult.Status.DONE,
+                    "needless refusal: " + back.getNow(null));
         }
     }
 

@@ -264,6 +264,28 @@ class PlannedWorkTest {
         assertEquals("h1", at("db"));
     }
 
+    /** With "small" back on h3, no host would have room for "large" if h1 failed. */
+    @Test
+    void shouldOnlyWarnOfAVmWhoseReturnWouldBreakTheTarget() {
+        begin(3);
+        start("large", 50, "h1");
+        start("db", 12, "h2");
+        start("small", 16, "h3");
+        start("device", 4, "h3", "maintenance=restart", "hosts=h2,h3");
+        unmovable.add("device");
+        pool.await(pool.member("h3").enterMaintenance());
+        done(operations().endMaintenance(host("h3")));
+
+        CommandResult back = pool.await(operations().awaitReturn(host("h3"))).orThrow();
+
+        assertTrue(back.sentence().endsWith("if they returned to h3: small."), back::sentence);
+        assertEquals("h2", at("small"));
+
+        done(operations().stop(vms.get("device")).done());
+        pool.runUntil(() -> at("small").equals("h3"));
+        assertEquals(CommandResult.OK, pool.await(operations().awaitReturn(host("h3"))));
+    }
+
     @Test
     void shouldNotRecordAFailedMoveAsDone() {
         begin(2);

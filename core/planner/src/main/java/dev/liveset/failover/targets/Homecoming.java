@@ -45,14 +45,20 @@ public record Homecoming(PlannerPool pool, SortedMap<Integer, Integer> homes, Ta
             Set<Integer> moved = new HashSet<>();
             return moves.stream().takeWhile(move -> moved.add(move.vm)).toList();
         }
-        Occupancy now = new Occupancy(pool);
-        return homes.keySet().stream()
-                .filter(vm -> now.canMove(vm, homes.get(vm)))
+        return withRoomAtHome().stream()
                 .limit(MOST_CHECKS)
                 .map(vm -> List.of(new Move(vm, homes.get(vm))))
                 .filter(one -> keepsTargets(one, planner))
                 .findFirst()
                 .orElse(List.of());
+    }
+
+    /** Returns the VMs that fit on their homes now. If the plan has no move, only the targets keep these away. */
+    public List<Integer> withRoomAtHome() {
+        Occupancy now = new Occupancy(pool);
+        return homes.keySet().stream()
+                .filter(vm -> now.canMove(vm, homes.get(vm)))
+                .toList();
     }
 
     private boolean keepsTargets(List<Move> moves, FailoverPlanner planner) {

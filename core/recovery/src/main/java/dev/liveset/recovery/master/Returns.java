@@ -14,8 +14,11 @@ import dev.liveset.recovery.support.WakeTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The part of {@link Failback} that migrates VMs back to their {@link Homes}, as soon as those take VMs again. */
 final class Returns {
@@ -24,10 +27,14 @@ final class Returns {
     /** After this many failed migrations, a VM stays where it is. */
     private static final int MOST_FAILURES = 3;
 
-    private record Question(Homecoming homecoming) implements Planning.Question<List<Homecoming.Move>> {
+    /** @param keptAway the VMs whose return would break a target */
+    private record Plan(List<Homecoming.Move> moves, List<Integer> keptAway) {}
+
+    private record Question(Homecoming homecoming) implements Planning.Question<Plan> {
         @Override
-        public List<Homecoming.Move> answer(FailoverPlanner planner) {
-            return homecoming.plan(planner);
+        public Plan answer(FailoverPlanner planner) {
+            List<Homecoming.Move> moves = homecoming.plan(planner);
+            return new Plan(moves, moves.isEmpty() ? homecoming.withRoomAtHome() : List.of());
         }
     }
 
@@ -86,6 +93,9 @@ final class Returns {
         if (!attempts.isEmpty()) {
             attempts.entrySet().removeIf(attempt -> isOver(table.find(attempt.getKey()), attempt.getValue(), view));
         }
+        if (!table.notes(VmNote.KEPT_AWAY).isEmpty()) {
+            dropKeptAway(vm -> !isResponsibleFor(table.find(vm), view));
+        }
         if (table.notes(VmNote.HOME).isEmpty() || scheduler.hasDue(view) || !homes.areReturnedTo()) {
             return;
         }
@@ -109,25 +119,36 @@ final class Returns {
 
     private void plan(SortedMap<Integer, Integer> due, int about, RecoveryView view, RecoveryActions actions) {
         // Negative, because this stage also asks about single VMs.
-        List<Homecoming.Move> moves = planning.ask(
+        Plan plan = planning.ask(
                 Planning.Stage.FAILBACK,
                 about | Integer.MIN_VALUE,
                 () -> new Question(
                         new Homecoming(scheduler.withReservations(model.build(view, false)), due, model.targets(view))),
                 view,
                 actions);
-        if (moves == null) {
+        if (plan == null) {
             return;
         }
         asked = about;
         askedNanos = view.nowNanos;
         wake.at(askedNanos + RETRY_NANOS);
-        for (Homecoming.Move move : moves) {
+        Set<VmId> keptAway = plan.keptAway.stream().map(vm -> table.at(vm).vm()).collect(Collectors.toSet());
+        dropKeptAway(vm -> !keptAway.contains(vm));
+        keptAway.forEach(vm -> table.note(VmNote.KEPT_AWAY, vm, "yes"));
+        for (Homecoming.Move move : plan.moves) {
             VmRecord record = table.at(move.vm());
             Attempt attempt = attempts.computeIfAbsent(record.vm(), vm -> new Attempt());
             attempt.source = record.assignment();
             attempt.retryNanos = view.nowNanos;
             scheduler.request(record, move.to(), VmRecord.Hold.NONE, MoveScheduler.Cause.RETURN, view.nowNanos);
+        }
+    }
+
+    private void dropKeptAway(Predicate<VmId> isOutdated) {
+        for (VmId vm : List.copyOf(table.notes(VmNote.KEPT_AWAY).keySet())) {
+            if (isOutdated.test(vm)) {
+                table.note(VmNote.KEPT_AWAY, vm, "");
+            }
         }
     }
 

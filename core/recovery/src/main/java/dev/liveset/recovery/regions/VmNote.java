@@ -13,7 +13,9 @@ public enum VmNote {
     /** The source of a move, which the assignment no longer names once the move has turned. */
     FROM(Attributes.FROM),
     /** The index of the host that the VM had to leave for a maintenance or a reboot. */
-    HOME(Attributes.HOME);
+    HOME(Attributes.HOME),
+    /** The VM's home has room for it, but its return would break a target. */
+    KEPT_AWAY(Attributes.KEPT_AWAY);
 
     private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 

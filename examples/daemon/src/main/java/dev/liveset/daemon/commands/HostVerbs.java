@@ -44,7 +44,7 @@ final class HostVerbs {
                 ? recalled
                 : call.confirm(
                         call.pool().awaitReturn(call.target()),
-                        call.nameOf(call.target()) + " is online, and no VM is waiting to return to it.");
+                        call.nameOf(call.target()) + " is online, and every VM that can return to it is back.");
     }
 
     private static Reply recall(Call call) {
