@@ -32,7 +32,7 @@ final class OlderShapes {
     private static final Map<Class<?>, List<String>> ADDED = Map.ofEntries(
             entry(Opening.class, List.of("policy")),
             entry(HeartbeatMessage.class, List.of("endsEveryVm", "goodbye")),
-            entry(OutageFacts.class, List.of("listsMembers")),
+            entry(OutageFacts.class, List.of("hasLossyCard", "listsMembers")),
             entry(PoolConfig.class, List.of("countedHosts")),
             entry(AgentConfig.class, List.of("fates", "firstOfBoot")),
             entry(Event.CommandGiven.class, List.of("change", "packet", "untilNanos")),

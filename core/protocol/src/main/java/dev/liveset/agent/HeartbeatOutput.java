@@ -64,6 +64,7 @@ final class HeartbeatOutput {
             Effect.SendHeartbeat send = beats.send();
             publisher.fill(send.message, nowNanos);
             packets.onBeat(nowNanos, send.message);
+            send.facts.hasLossyCard = packets.hasLossyCard(nowNanos);
             changes.onBeat(send.message);
             lease.fill(send.facts);
             forecast.update(nowNanos);

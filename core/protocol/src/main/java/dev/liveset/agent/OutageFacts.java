@@ -4,9 +4,9 @@ import dev.liveset.Internal;
 import dev.liveset.quorum.Sightings;
 
 /**
- * The facts from earlier statefile reads that a host needs in order to run without the statefile (survival rule 2). An
- * agent that resumes during a storage outage cannot read them, so it takes them from the {@link LifeNote}. One instance
- * is reused.
+ * The facts that an agent cannot find out in time if it resumes during a fault, and so takes from the {@link LifeNote}.
+ * Most come from earlier statefile reads, and let a host run without the statefile (survival rule 2). One instance is
+ * reused.
  *
  * @hidden
  */
@@ -29,6 +29,9 @@ public final class OutageFacts {
     /** The start time of this host's latest write that was read back, or {@link Sightings#NEVER} if unknown. */
     public long readBackNanos = Sightings.NEVER;
 
+    /** Whether every link to another member was losing packets. A new agent would measure that too late for a round. */
+    public boolean hasLossyCard;
+
     /** Copies all values from the other instance into this one. */
     public void copyFrom(OutageFacts other) {
         gone = other.gone;
@@ -37,5 +40,6 @@ public final class OutageFacts {
         listed = other.listed;
         listsMembers = other.listsMembers;
         readBackNanos = other.readBackNanos;
+        hasLossyCard = other.hasLossyCard;
     }
 }

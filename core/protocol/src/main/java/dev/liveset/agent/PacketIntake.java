@@ -25,6 +25,9 @@ final class PacketIntake {
      */
     private static final long UNTOLD_LIST_NANOS = 6_000_000_000L;
 
+    /** For how many heartbeat timeouts a starting host's link counts. A lossy card lets few of its packets through. */
+    private static final int OUTSIDER_TIMEOUTS = 3;
+
     private final int self;
     private final LivesetQuorum quorum;
     private final PacketGate gate;
@@ -66,6 +69,10 @@ final class PacketIntake {
         pool = config.pool();
         gate = new PacketGate(config.pool().timings().heartbeatTimeoutNanos());
         losses = new LossMeter(config.pool().timings().heartbeatIntervalNanos());
+        LifeNote former = config.goesOn();
+        if (former != null && former.facts.hasLossyCard) {
+            losses.inherit(HostSet.without(former.said.currentLiveset, self));
+        }
         quietNanos = pool.timings().heartbeatTimeoutNanos() / 2;
         this.lease = lease;
         this.fates = fates;
@@ -88,9 +95,22 @@ final class PacketIntake {
         return losses.isLossy(nowNanos, otherMembers());
     }
 
-    /** Whether every link to another member loses packets. */
+    /**
+     * Whether every link to another member loses packets. A single link does not show which end is at fault, so the links
+     * to starting hosts then count too.
+     */
     boolean isLossyWithAll(long nowNanos) {
-        return losses.isLossyWithAll(nowNanos, otherMembers(), quietNanos);
+        long peers = otherMembers();
+        if (HostSet.size(peers) == 1) {
+            peers |= losses.lossyOutsiders(
+                    nowNanos, peers, OUTSIDER_TIMEOUTS * pool.timings().heartbeatTimeoutNanos());
+        }
+        return losses.isLossyWithAll(nowNanos, peers, quietNanos);
+    }
+
+    /** Whether loss was measured on every link to another member. Silence does not count, as every agent begins with it. */
+    boolean hasLossyCard(long nowNanos) {
+        return losses.isLossyWithAll(nowNanos, otherMembers(), Long.MAX_VALUE);
     }
 
     /** Returns {@link NetworkSigns#MOSTLY_DEAF} if most packets from every other member are being lost, or else 0. */

@@ -103,6 +103,12 @@ class PairMatrixTest {
                 "2/majority/pool/migrate:h1/slow-path:h1/+10",
                 // A master that is leaving cannot write its manifest.
                 "3/majority/pool/maintenance:h1/region-writes:h1/+9.4",
+                // A round begins just after the host with the lossy card has got a new agent.
+                "3/majority/outside/change-policy/lossy-card:h1/+4",
+                "3/majority/outside/change-policy/lossy-card:h2/-14",
+                // Only the link to a starting host shows which of two members has the lossy card.
+                "3/xenserver/pool/power-on:h2/lossy-card:h1/-2",
+                "3/majority/outside/reboot:h2/lossy-card:h1/-2",
             })
     @Tag("slow")
     void doesNoHarm(String pair) {

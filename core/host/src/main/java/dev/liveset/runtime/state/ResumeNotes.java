@@ -58,6 +58,7 @@ public final class ResumeNotes {
     private static final int ENDS_EVERY_VM = 16;
     private static final int READ_FAILED = 32;
     private static final int LISTS_MEMBERS = 64;
+    private static final int LOSSY_CARD = 128;
 
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(SIZE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final IntBuffer ages = bytes.slice(AGES_AT, SIZE_BYTES - AGES_AT)
@@ -306,7 +307,8 @@ public final class ResumeNotes {
                 | (note.switching ? SWITCHING : 0)
                 | (note.endsEveryVm ? ENDS_EVERY_VM : 0)
                 | (note.hasReadFailed ? READ_FAILED : 0)
-                | (note.facts.listsMembers ? LISTS_MEMBERS : 0);
+                | (note.facts.listsMembers ? LISTS_MEMBERS : 0)
+                | (note.facts.hasLossyCard ? LOSSY_CARD : 0);
         bytes.putInt(FLAGS_AT, flags).putInt(PHASE_AT, said.phase);
         bytes.putLong(SETS_AT, said.currentLiveset).putLong(SETS_AT + 8, said.proposedLiveset);
         bytes.putLong(SETS_AT + 16, said.hbdomain).putLong(SETS_AT + 24, said.sfdomain);
@@ -330,6 +332,7 @@ public final class ResumeNotes {
         note.switching = (flags & SWITCHING) != 0;
         note.hasReadFailed = (flags & READ_FAILED) != 0;
         note.facts.listsMembers = (flags & LISTS_MEMBERS) != 0;
+        note.facts.hasLossyCard = (flags & LOSSY_CARD) != 0;
         said.sr2 = (flags & RULE_2) != 0;
         said.phase = bytes.getInt(PHASE_AT);
         said.currentLiveset = bytes.getLong(SETS_AT);
