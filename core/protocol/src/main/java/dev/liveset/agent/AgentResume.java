@@ -48,11 +48,14 @@ final class AgentResume {
         statefile.startWriting();
         quorum.goOn(nowNanos, note.said, note.lockGrants);
         OutageFacts facts = note.facts;
-        quorum.recall(facts.gone, facts.leftBehind, facts.excluded, stoodNanos(nowNanos));
+        long stoodNanos = stoodNanos(nowNanos);
+        quorum.recall(facts.gone, facts.leftBehind, facts.excluded, stoodNanos);
         lease.goOn(facts);
         long cycleNanos = pool.paceNanos(Timings::statefileIntervalNanos);
         quorum.onOwnStall(nowNanos + Math.max(pool.paceNanos(Timings::heartbeatIntervalNanos), 2 * cycleNanos));
-        long lastSignNanos = note.deadlineNanos - note.livedBy.watchdogTimeoutNanos();
+        // The deadline gives only an estimate, which is far too early while the pool changes its timings.
+        long lastSignNanos =
+                stoodNanos > 0 ? nowNanos - stoodNanos : note.deadlineNanos - note.livedBy.watchdogTimeoutNanos();
         if (nowNanos - lastSignNanos > pool.timings().heartbeatTimeoutNanos() / 2) {
             evidence.onStall(nowNanos);
         }

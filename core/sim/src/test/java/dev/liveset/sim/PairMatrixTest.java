@@ -106,6 +106,8 @@ class PairMatrixTest {
                 // A round begins just after the host with the lossy card has got a new agent.
                 "3/majority/outside/change-policy/lossy-card:h1/+4",
                 "3/majority/outside/change-policy/lossy-card:h2/-14",
+                // The restart of an agent during a change of timings is no stall, which would lower a host's weight.
+                "3/xenserver/pool/change-timings/lossy-card:h1/+77.8",
                 // Only the link to a starting host shows which of two members has the lossy card.
                 "3/xenserver/pool/power-on:h2/lossy-card:h1/-2",
                 "3/majority/outside/reboot:h2/lossy-card:h1/-2",
