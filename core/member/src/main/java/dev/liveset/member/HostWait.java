@@ -165,7 +165,7 @@ final class HostWait {
                 ? Optional.empty()
                 : lack(
                         name + " is online, but these VMs are not back: " + names(away)
-                                + ". Check that they are not being backed up, and that the host accepts VMs and has room for them.",
+                                + ". Check that they are not being backed up, that the host accepts VMs and has room for them, and that the pool would still tolerate enough host failures.",
                         isBusy ? LONG : SHORT);
     }
 

@@ -282,8 +282,8 @@ class PlannedWorkTest {
         assertEquals("h2", at("small"));
 
         done(operations().stop(vms.get("device")).done());
-        pool.runUntil(() -> at("small").equals("h3"));
         assertEquals(CommandResult.OK, pool.await(operations().awaitReturn(host("h3"))));
+        assertEquals("h3", at("small"));
     }
 
     @Test

@@ -61,6 +61,9 @@ final class Returns {
 
     private long askedNanos = RecoveryView.NEVER;
 
+    /** The table's edits up to the last plan. After any further one, a VM that it has kept away may be able to return. */
+    private long plannedEdits;
+
     Returns(
             Planning planning,
             MasterTable table,
@@ -94,7 +97,7 @@ final class Returns {
             attempts.entrySet().removeIf(attempt -> isOver(table.find(attempt.getKey()), attempt.getValue(), view));
         }
         if (!table.notes(VmNote.KEPT_AWAY).isEmpty()) {
-            dropKeptAway(vm -> !isResponsibleFor(table.find(vm), view));
+            dropKeptAway(vm -> table.edits() != plannedEdits || !isDue(table.find(vm), view));
         }
         if (table.notes(VmNote.HOME).isEmpty() || scheduler.hasDue(view) || !homes.areReturnedTo()) {
             return;
@@ -130,6 +133,7 @@ final class Returns {
             return;
         }
         asked = about;
+        plannedEdits = table.edits();
         askedNanos = view.nowNanos;
         wake.at(askedNanos + RETRY_NANOS);
         Set<VmId> keptAway = plan.keptAway.stream().map(vm -> table.at(vm).vm()).collect(Collectors.toSet());
