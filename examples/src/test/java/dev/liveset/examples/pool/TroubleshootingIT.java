@@ -55,6 +55,14 @@ class TroubleshootingIT extends CreatedPoolTest {
                         .toList());
     }
 
+    private void stopThePool() throws Exception {
+        run(0, "alpha", "pool", "off");
+        for (ToolProcess daemon : running) {
+            daemon.signal("TERM");
+            assertEquals(0, daemon.awaitExit(60), daemon::output);
+        }
+    }
+
     private void startBoth() throws Exception {
         ToolProcess alpha = launch("alpha");
         start("beta");
@@ -123,16 +131,27 @@ class TroubleshootingIT extends CreatedPoolTest {
         Path snapshot = Files.copy(statefile, directory.resolve("snapshot"));
         run(0, "alpha", "vm", "set", "test", "order=3");
 
-        run(0, "alpha", "pool", "off");
-        for (ToolProcess daemon : running) {
-            daemon.signal("TERM");
-            assertEquals(0, daemon.awaitExit(60), daemon::output);
-        }
+        stopThePool();
         Files.copy(snapshot, statefile, StandardCopyOption.REPLACE_EXISTING);
         for (String host : HOSTS) {
             Files.delete(directory.resolve(host).resolve("high-water"));
         }
         startBoth();
+
+        assertThePoolIsBack();
+    }
+
+    /** LIBVIRT has these steps, for new storage at the path of the old one. */
+    @Test
+    void shouldRunOnACopyOfTheWholeShare() throws Exception {
+        stopThePool();
+        Path old = Files.move(statefile.getParent(), directory.resolve("old-share"));
+        Process copy = new ProcessBuilder(
+                        "cp", "-a", old.toString(), statefile.getParent().toString())
+                .start();
+        assertEquals(0, copy.waitFor());
+        startBoth();
+        run(0, "alpha", "pool", "on");
 
         assertThePoolIsBack();
     }
