@@ -33,9 +33,6 @@ public final class LossMeter {
     private final int[] counted = new int[HostSet.MAX_HOSTS];
 
     private long listeningNanos = Long.MAX_VALUE / 2;
-    /** The hosts from which this meter has had a packet. */
-    private long measured;
-
     private long unfit;
     private long lossy;
     private long asking;
@@ -77,13 +74,11 @@ public final class LossMeter {
         }
         long missed = beat.longSequence - newest[host];
         if (beat.incarnation != incarnation[host]) {
+            boolean isInherited = counted[host] == 0 && HostSet.contains(lossy, host);
             incarnation[host] = beat.incarnation;
             // Earlier packets were lost only if this host was listening when they were sent.
             missed = Math.max(1, Math.min(beat.longSequence, (nowNanos - listeningNanos) / intervalNanos));
-            // A new agent at either end does not repair a link, so one packet does not clear what is known about it.
-            boolean staysLossy = HostSet.contains(lossy & (unfit | ~measured), host);
-            taken[host] = staysLossy ? -1L << MANY : -1L;
-            measured = HostSet.with(measured, host);
+            taken[host] = isInherited ? -1L << MANY : -1L;
             counted[host] = 0;
         }
         taken[host] = missed < Long.SIZE ? taken[host] << missed | 1 : 1;
@@ -113,16 +108,6 @@ public final class LossMeter {
             }
         }
         return HostSet.size(hosts) > 1;
-    }
-
-    /** Returns the other hosts that were heard within {@code recentNanos} if all of them lose packets, or else none. */
-    public long lossyOutsiders(long nowNanos, long members, long recentNanos) {
-        long heard = HostSet.EMPTY;
-        for (long rest = measured & ~members; rest != 0; rest &= rest - 1) {
-            int host = HostSet.lowest(rest);
-            heard = nowNanos - takenNanos[host] < recentNanos ? HostSet.with(heard, host) : heard;
-        }
-        return HostSet.isSubset(heard, lossy) ? heard : HostSet.EMPTY;
     }
 
     /**

@@ -52,18 +52,6 @@ class LossMeterTest {
     }
 
     @Test
-    void shouldCountOutsidersOnlyWhileAllThatAreHeardLosePackets() {
-        long member = 0b1000;
-        send(100, 0);
-        assertEquals(0, meter.lossyOutsiders(now, member, 10 * BEAT));
-        send(100, 2);
-        assertEquals(HOST_1, meter.lossyOutsiders(now, member, 10 * BEAT));
-        assertEquals(0, meter.lossyOutsiders(now + 10 * BEAT, member, 10 * BEAT));
-        comes(2, false);
-        assertEquals(0, meter.lossyOutsiders(now, member, 10 * BEAT));
-    }
-
-    @Test
     void shouldWantNoMoreWhileAllOrNearlyAllPacketsCome() {
         send(100, 0);
         assertFalse(meter.isLossy(now, HOST_1));

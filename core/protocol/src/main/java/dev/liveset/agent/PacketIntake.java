@@ -25,9 +25,6 @@ final class PacketIntake {
      */
     private static final long UNTOLD_LIST_NANOS = 6_000_000_000L;
 
-    /** For how many heartbeat timeouts a starting host's link counts. A lossy card lets few of its packets through. */
-    private static final int OUTSIDER_TIMEOUTS = 3;
-
     private final int self;
     private final LivesetQuorum quorum;
     private final PacketGate gate;
@@ -97,13 +94,12 @@ final class PacketIntake {
 
     /**
      * Whether every link to another member loses packets. A single link does not show which end is at fault, so the links
-     * to starting hosts then count too.
+     * to the starting hosts that write to the statefile then count too.
      */
     boolean isLossyWithAll(long nowNanos) {
         long peers = otherMembers();
         if (HostSet.size(peers) == 1) {
-            peers |= losses.lossyOutsiders(
-                    nowNanos, peers, OUTSIDER_TIMEOUTS * pool.timings().heartbeatTimeoutNanos());
+            peers |= HostSet.without(quorum.sfdomain(), self);
         }
         return losses.isLossyWithAll(nowNanos, peers, quietNanos);
     }
