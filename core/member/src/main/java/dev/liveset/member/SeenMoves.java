@@ -44,9 +44,12 @@ final class SeenMoves {
         onTable(status.table());
         Set<VmId> next = new HashSet<>();
         for (Claim claim : status.claims()) {
-            boolean runsSinceArrival = claim.state() == ClaimState.RUNNING
-                    && (arrivals.contains(claim.vm())
-                            || holdOfMove(claim.vm(), status.host()).equals(Optional.of(VmRecord.Hold.NONE)));
+            boolean wasMigrating = holdOfMove(claim.vm(), status.host()).equals(Optional.of(VmRecord.Hold.NONE));
+            if (wasMigrating && claim.state() == ClaimState.CLAIMED) {
+                onEndedDuringMove(claim.vm());
+            }
+            boolean runsSinceArrival =
+                    claim.state() == ClaimState.RUNNING && (arrivals.contains(claim.vm()) || wasMigrating);
             if (runsSinceArrival || claim.hasMovedIn() || claim.hasAppearedSinceBoot()) {
                 next.add(claim.vm());
             }

@@ -162,6 +162,9 @@ class PairMatrixTest {
                 "3/majority/outside/maintenance:h1/power-cut:h2/+10",
                 // The scheduler starts VMs only on the master, which is being emptied.
                 "2/majority/outside/maintenance:h2/cable:h1/+10",
+                // Both ends of a migration go down, and the VM then starts on the destination.
+                "2/xenserver/pool/maintenance:h1/blackout/+10",
+                "2/xenserver/pool/reboot:h1/shared-switch-down/+90",
                 // A host reads the order for a restart late.
                 "2/xenserver/pool/restart-vm:h2/storage-path:h2/-2",
                 // A host that has just started is still suspending when the call gives up.
