@@ -115,12 +115,12 @@ class RecipesIT extends OperatorStory {
         }
     }
 
-    /** Runs the VM once. It differs from the defaults only in its size, and in a network that needs no bridge. */
+    /** Runs the VM once. It differs from the defaults only in its size, and in needing neither KVM nor a bridge. */
     private void install(String host, String vm, String system) throws Exception {
         pair.createDisk(vm + ".qcow2");
         pair.type(
                 host,
-                "virt-install -q --name %1$s --osinfo %2$s --memory 256 --network user --import --disk %3$s/%1$s.qcow2 --print-xml >%1$s.xml"
+                "virt-install -q --virt-type qemu --name %1$s --osinfo %2$s --memory 256 --network user --import --disk %3$s/%1$s.qcow2 --print-xml >%1$s.xml"
                         .formatted(vm, system, pair.images()));
         pair.type(host, "virsh define %1$s.xml && virsh start --paused %1$s".formatted(vm));
         if (system.equals("win11")) {
