@@ -78,6 +78,8 @@ run_and_record() {
     local began=$SECONDS deadline=$((SECONDS + STAGE_SECONDS)) log result=passed
     log=$(file_of_stage log)
     record - unfinished
+    # In a module where this stage runs no *IT, Failsafe would report the failure of an earlier stage again.
+    find . -path '*/target/failsafe-reports/failsafe-summary.xml' -delete
     echo "$(date +%T) $stage has started; its log is $log"
     # In a process group of its own, so that a signal to this script can end the stage at once.
     set -m
