@@ -151,7 +151,6 @@ class TroubleshootingIT extends CreatedPoolTest {
                 .start();
         assertEquals(0, copy.waitFor());
         startBoth();
-        run(0, "alpha", "pool", "on");
 
         assertThePoolIsBack();
     }
