@@ -4,6 +4,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
+import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.HashMap;
@@ -18,7 +19,14 @@ import java.util.Set;
  */
 final class SeenMoves {
     /** @param hold what the VM had when its move turned, which tells a live migration from a stop and a start */
-    private record Move(int to, VmRecord.Hold hold) {}
+    private record Move(Permit to, VmRecord.Hold hold) {
+        /** A live migration does not outlast a reboot of its destination, even if the VM then starts there. */
+        boolean explains(VmRecord vm) {
+            return vm.isToRunNow()
+                    && vm.isAssignedTo(to.host())
+                    && (hold.isMoving() || vm.assignment().incarnation() == to.incarnation());
+        }
+    }
 
     private Map<VmId, Move> moves = new HashMap<>();
     private Set<VmId> arrivals = Set.of();
@@ -30,8 +38,8 @@ final class SeenMoves {
         }
         Map<VmId, Move> next = new HashMap<>();
         for (VmRecord vm : table.vms()) {
-            Move move = vm.hasMoveTurned() ? new Move(vm.move().host(), vm.hold()) : moves.get(vm.vm());
-            if (move != null && vm.isToRunNow() && vm.isAssignedTo(move.to)) {
+            Move move = vm.hasMoveTurned() ? new Move(vm.move(), vm.hold()) : moves.get(vm.vm());
+            if (move != null && move.explains(vm)) {
                 next.put(vm.vm(), move);
             }
         }
@@ -44,12 +52,9 @@ final class SeenMoves {
         onTable(status.table());
         Set<VmId> next = new HashSet<>();
         for (Claim claim : status.claims()) {
-            boolean wasMigrating = holdOfMove(claim.vm(), status.host()).equals(Optional.of(VmRecord.Hold.NONE));
-            if (wasMigrating && claim.state() == ClaimState.CLAIMED) {
-                onEndedDuringMove(claim.vm());
-            }
-            boolean runsSinceArrival =
-                    claim.state() == ClaimState.RUNNING && (arrivals.contains(claim.vm()) || wasMigrating);
+            boolean runsSinceArrival = claim.state() == ClaimState.RUNNING
+                    && (arrivals.contains(claim.vm())
+                            || holdOfMove(claim.vm(), status.host()).equals(Optional.of(VmRecord.Hold.NONE)));
             if (runsSinceArrival || claim.hasMovedIn() || claim.hasAppearedSinceBoot()) {
                 next.add(claim.vm());
             }
@@ -80,7 +85,7 @@ final class SeenMoves {
 
     private Optional<VmRecord.Hold> holdOfMove(VmId vm, int host) {
         return Optional.ofNullable(moves.get(vm))
-                .filter(move -> move.to == host)
+                .filter(move -> move.to.host() == host)
                 .map(Move::hold);
     }
 }
