@@ -1,6 +1,7 @@
 package dev.liveset.examples.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.liveset.examples.ToolProcess;
 import java.io.IOException;
@@ -29,8 +30,8 @@ class TroubleshootingIT extends CreatedPoolTest {
     void createAPoolWithAVm() throws Exception {
         Path shared = directory.resolve("shared");
         statefile = shared.resolve("statefile");
-        String[] create = {"pool", "create", shared.toString(), "--timings", "fast", "--set", "libvirt=test:///default"
-        };
+        String mock = "libvirt=test:///default";
+        String[] create = {"pool", "create", shared.toString(), "--timings", "fast", "--set", mock};
         String created = setUp(0, "alpha", "alpha", "127.0.0.41", create);
         running.add(start("alpha"));
         run(0, "alpha", "ha", "on");
@@ -131,14 +132,30 @@ class TroubleshootingIT extends CreatedPoolTest {
         Path snapshot = Files.copy(statefile, directory.resolve("snapshot"));
         run(0, "alpha", "vm", "set", "test", "order=3");
 
+        returnTo(snapshot);
+
+        assertThePoolIsBack();
+    }
+
+    @Test
+    void shouldTakeOutAVmThatASnapshotHasBroughtBack() throws Exception {
+        Path snapshot = Files.copy(statefile, directory.resolve("snapshot"));
+        run(0, "alpha", "vm", "unprotect", "test");
+        returnTo(snapshot);
+        assertThePoolIsBack();
+
+        run(0, "alpha", "vm", "unprotect", "test");
+
+        assertFalse(run(0, "alpha", "vm", "export").contains("order=2"));
+    }
+
+    private void returnTo(Path snapshot) throws Exception {
         stopThePool();
         Files.copy(snapshot, statefile, StandardCopyOption.REPLACE_EXISTING);
         for (String host : HOSTS) {
             Files.delete(directory.resolve(host).resolve("high-water"));
         }
         startBoth();
-
-        assertThePoolIsBack();
     }
 
     /** LIBVIRT has these steps, for new storage at the path of the old one. */

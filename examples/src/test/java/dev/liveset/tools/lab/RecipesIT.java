@@ -43,7 +43,7 @@ class RecipesIT extends OperatorStory {
         List<String> backedUp = WitnessGuest.lines(log("db1"));
         start("db1", "h2");
 
-        pair.type("h1", recipe("Restore a VM from a backup").get(0));
+        pair.type("h1", String.join(" && ", recipe("Restore a VM from a backup")));
 
         await(
                 "the guest counts from the backup",
