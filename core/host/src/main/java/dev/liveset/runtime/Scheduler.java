@@ -19,8 +19,9 @@ public interface Scheduler {
      * <p>The host may have rebooted and joined again by now. Restart a VM only if the fate of the incarnation in which
      * you started it is {@code FENCED}. That is true of the given incarnation, and usually of all earlier ones.
      *
-     * <p>The master may be entering maintenance, and then accepts no VMs. Start them on another host, or throw: such a
-     * master gives up its lock if a member that is not being emptied could take over.
+     * <p>The master may be entering maintenance, and then accepts no VMs. Start them on another host, or throw. If some
+     * member is not being emptied, such a master then gives up its lock, and the next master repeats the call. If no other
+     * host stands for election, that delays the call by the grace period, which is 24 s by default.
      *
      * <p>Calls about different hosts may run concurrently. A call that exceeds the
      * {@linkplain VmDeadlines#start deadline for starting a VM} is interrupted and repeated.

@@ -46,6 +46,20 @@ class DrainingMasterTest {
         pool.await(master.member().enterMaintenance());
     }
 
+    /** The draining host may be elected again when its successor dies. */
+    @Test
+    void shouldRestartTheVmAgainIfTheNextMasterDiesToo() {
+        drain(master);
+        UUID vm = loseLastHost();
+        pool.runUntil(() -> pool.hostOf(vm).isPresent());
+        TestHost successor = pool.hostOf(vm).orElseThrow();
+        pool.run(Duration.ofSeconds(15));
+
+        pool.play("power-off " + successor.name());
+
+        pool.runUntil(() -> pool.hostOf(vm).isPresent(), Duration.ofSeconds(45));
+    }
+
     @Test
     void shouldKeepTheMasterIfNoOtherHostAcceptsVms() {
         drain(master);

@@ -16,7 +16,11 @@ final class DrainingMaster {
     private static final int YIELDS_APART = 5;
 
     private final long yieldNanos;
-    private Long lastNanos;
+
+    /** The liveset and the time of the last yield. */
+    private long lastLiveset;
+
+    private long lastNanos;
 
     DrainingMaster(Timings timings) {
         yieldNanos = timings.storageGraceNanos();
@@ -27,9 +31,11 @@ final class DrainingMaster {
         long draining = status.table().intent().draining();
         boolean hasBetterHost =
                 HostSet.contains(draining, status.host()) && !HostSet.isSubset(status.liveset(), draining);
-        if (!hasBetterHost || lastNanos != null && nowNanos - lastNanos < YIELDS_APART * yieldNanos) {
+        boolean hasTried = status.liveset() == lastLiveset && nowNanos - lastNanos < YIELDS_APART * yieldNanos;
+        if (!hasBetterHost || hasTried) {
             return Optional.empty();
         }
+        lastLiveset = status.liveset();
         lastNanos = nowNanos;
         return Optional.of(new ChangeInput.YieldMaster(Effect.AnswerCommand.OWN_COMMAND, yieldNanos));
     }
