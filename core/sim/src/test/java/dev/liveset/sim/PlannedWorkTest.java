@@ -286,6 +286,24 @@ class PlannedWorkTest {
         assertEquals("h3", at("small"));
     }
 
+    /** "large" needs nearly all of h3 if h1 fails, so only "tiny" can return. Not every VM's return is checked. */
+    @Test
+    void shouldFindTheOneVmThatCanReturnAmongMany() {
+        begin(3);
+        start("large", 62, "h1");
+        for (int number = 0; number < 16; number++) {
+            start("vm" + number, 3, "h3");
+        }
+        start("tiny", 1, "h3", "hosts=h2,h3");
+        pool.await(pool.member("h3").enterMaintenance());
+        start("late", 4, "h2");
+        done(operations().endMaintenance(host("h3")));
+
+        done(operations().awaitReturn(host("h3")));
+
+        assertEquals("h3", at("tiny"));
+    }
+
     @Test
     void shouldNotRecordAFailedMoveAsDone() {
         begin(2);

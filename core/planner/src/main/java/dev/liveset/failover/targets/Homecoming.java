@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
  * @param homes the home of each VM that is to return, by the VM's index
  */
 public record Homecoming(PlannerPool pool, SortedMap<Integer, Integer> homes, Targets targets) {
-    /** How many single moves are checked against the targets, if all of them together break one. */
+    /**
+     * How many single moves are checked against the targets, if all of them together break one. The smallest VMs come
+     * first, because their return is the least likely to do that.
+     */
     private static final int MOST_CHECKS = 16;
 
     /** @param vm the VM's index */
@@ -46,6 +49,7 @@ public record Homecoming(PlannerPool pool, SortedMap<Integer, Integer> homes, Ta
             return moves.stream().takeWhile(move -> moved.add(move.vm)).toList();
         }
         return withRoomAtHome().stream()
+                .sorted(Comparator.comparingLong(vm -> pool.vm(vm).memoryMib()))
                 .limit(MOST_CHECKS)
                 .map(vm -> List.of(new Move(vm, homes.get(vm))))
                 .filter(one -> keepsTargets(one, planner))
