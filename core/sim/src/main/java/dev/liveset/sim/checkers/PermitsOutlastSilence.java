@@ -60,6 +60,11 @@ final class PermitsOutlastSilence extends Checker {
         }
     }
 
+    @Override
+    public void onLandedLate(SimHost host, Effect effect) {
+        onLanded(host, effect);
+    }
+
     private boolean isOpen(Given given) {
         Manifest last = manifests[given.permit.host()];
         return last != null
