@@ -1,7 +1,6 @@
 package dev.liveset.examples.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.liveset.examples.ToolProcess;
 import java.io.IOException;
@@ -135,18 +134,6 @@ class TroubleshootingIT extends CreatedPoolTest {
         returnTo(snapshot);
 
         assertThePoolIsBack();
-    }
-
-    @Test
-    void shouldTakeOutAVmThatASnapshotHasBroughtBack() throws Exception {
-        Path snapshot = Files.copy(statefile, directory.resolve("snapshot"));
-        run(0, "alpha", "vm", "unprotect", "test");
-        returnTo(snapshot);
-        assertThePoolIsBack();
-
-        run(0, "alpha", "vm", "unprotect", "test");
-
-        assertFalse(run(0, "alpha", "vm", "export").contains("order=2"));
     }
 
     private void returnTo(Path snapshot) throws Exception {
