@@ -72,6 +72,13 @@ class SimulateCommandTest {
     }
 
     @Test
+    void shouldCountASeedOnceForEachPoolSizeAtWhichItFails() {
+        assertEquals(
+                1, run("simulate", "--hosts", "2-3", "--schedules", "2", "--seed", "5", "--bug", "CLAIM_AFTER_START"));
+        assertTrue(out.toString().contains("schedules=2 violations=2"), out::toString);
+    }
+
+    @Test
     void shouldSetTheOriginalBesideOurHosts() {
         assertEquals(0, run("simulate", "--mixed", "--hosts", "2-3", "--schedules", "6"), out::toString);
         assertTrue(out.toString().contains("schedules=6 violations=0"), out::toString);

@@ -52,7 +52,7 @@ public final class CampaignReport {
                 Locale.ROOT,
                 "schedules=%d violations=%d simulatedSeconds=%.0f wallSeconds=%.1f%n",
                 sum.schedules,
-                sum.failing.size(),
+                totals.failing().size(),
                 sum.simulatedNanos / 1e9,
                 wallSeconds);
         out.flush();
