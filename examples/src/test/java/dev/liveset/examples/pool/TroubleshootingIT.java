@@ -131,18 +131,14 @@ class TroubleshootingIT extends CreatedPoolTest {
         Path snapshot = Files.copy(statefile, directory.resolve("snapshot"));
         run(0, "alpha", "vm", "set", "test", "order=3");
 
-        returnTo(snapshot);
-
-        assertThePoolIsBack();
-    }
-
-    private void returnTo(Path snapshot) throws Exception {
         stopThePool();
         Files.copy(snapshot, statefile, StandardCopyOption.REPLACE_EXISTING);
         for (String host : HOSTS) {
             Files.delete(directory.resolve(host).resolve("high-water"));
         }
         startBoth();
+
+        assertThePoolIsBack();
     }
 
     /** LIBVIRT has these steps, for new storage at the path of the old one. */
