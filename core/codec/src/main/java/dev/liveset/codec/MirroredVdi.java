@@ -8,6 +8,7 @@ import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.region.SlotLayout;
 import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.codec.section.HostSectionLayout;
+import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -108,6 +109,18 @@ public final class MirroredVdi implements StatefileVdi {
     public long missingOnMirror() throws IOException {
         PoolEditions shown = PoolEditions.read(disk, pool, keys);
         return PoolEditions.read(mirror, pool, keys).behind(shown);
+    }
+
+    /** Reads each host's disk mark and running edition from the mirror, with one I/O and without verifying them. */
+    public void readMirror(int[] marks, long[] editions) throws IOException {
+        int bytes = HostSectionLayout.offset(pool.hostCount() - 1) + SECTION;
+        try (CheckedMemory sections = CheckedMemory.allocate(bytes)) {
+            mirror.read(0, sections.buffer(0, bytes));
+            for (int host = 0; host < pool.hostCount(); host++) {
+                marks[host] = sections.getInt(HostSectionLayout.offset(host), HostSectionLayout.DISK_MARK);
+                editions[host] = PoolWordCodec.running(sections, HostSectionLayout.offset(host));
+            }
+        }
     }
 
     /**

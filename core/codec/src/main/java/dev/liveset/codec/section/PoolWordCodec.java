@@ -72,6 +72,11 @@ public final class PoolWordCodec {
         return memory.getInt(section, AT + MAGIC) == MAGIC_VALUE ? memory.getInt(section, AT + CRC) | 1 : 0;
     }
 
+    /** Returns the edition that the section's writer runs, without verifying the record. */
+    public static long running(CheckedMemory memory, int section) {
+        return mark(memory, section) == 0 ? 0 : memory.getLong(section + AT + RUNNING);
+    }
+
     /** Writes the record. Throws {@link LivesetException} if it does not fit in the section. */
     public void encode(PoolWord word, CheckedMemory memory, int section) {
         int at = section + AT;

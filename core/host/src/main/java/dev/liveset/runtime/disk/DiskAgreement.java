@@ -79,6 +79,11 @@ final class DiskAgreement {
         return sum | (state == State.AGREED ? HAS_AGREED : NOT_AGREED);
     }
 
+    /** Whether the writer of this echo is waiting for others to echo its mark. */
+    static boolean asksForEchoes(int echo) {
+        return (echo & STATE_BITS) == NOT_AGREED;
+    }
+
     /** Begins with a new handle. The time makes its mark differ from all earlier ones. */
     synchronized void onOpened(long nowNanos, State next) {
         long mixed = (nowNanos + self + 64L * mark) * 0x9E37_79B9_7F4A_7C15L;
@@ -113,8 +118,10 @@ final class DiskAgreement {
      *
      * @param marks returns the mark in a host's section, also if this host lacks the key to verify that section
      * @param peers the hosts that must agree
+     * @param alike the hosts that are known to read the same disk as this one, which is all of them except in a move
      */
-    synchronized void onRead(StatefileSnapshot disk, IntUnaryOperator marks, IntUnaryOperator echoes, long peers) {
+    synchronized void onRead(
+            StatefileSnapshot disk, IntUnaryOperator marks, IntUnaryOperator echoes, long peers, long alike) {
         int before = sum;
         sum = 0;
         for (int host = 0; host < hostCount; host++) {
@@ -132,7 +139,7 @@ final class DiskAgreement {
             if (disk.status[host] == SectionStatus.VALID && agrees(disk, host, itsEcho)) {
                 agreed = HostSet.with(agreed, host);
                 isInUse |= itsEcho == (sum | HAS_AGREED)
-                        && HostSet.contains(peers & disk.section[host].currentLiveset, host);
+                        && HostSet.contains(peers & alike & disk.section[host].currentLiveset, host);
             }
         }
         if (isInUse || awaited(peers) == HostSet.EMPTY) {

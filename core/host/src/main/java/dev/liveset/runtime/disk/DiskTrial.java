@@ -19,7 +19,6 @@ import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -34,8 +33,7 @@ public final class DiskTrial {
     private final DiskAgreement agreement;
     private final LongSupplier clock;
     private final StatefileStore store;
-    private final IntUnaryOperator marks;
-    private final IntUnaryOperator echoes;
+    private final DiskMarks marks;
     private final Supplier<PoolStatus> status;
     private final HostDisks disks;
 
@@ -67,8 +65,7 @@ public final class DiskTrial {
         clock = ports.clock();
         peerCycleNanos = clock.getAsLong();
         agreement = disks.agreement();
-        marks = store::diskMark;
-        echoes = store::diskEcho;
+        marks = new DiskMarks(pool, store);
     }
 
     /** Called before the first I/O of an agent that resumes an incarnation, and so has opened the name again. */
@@ -186,7 +183,7 @@ public final class DiskTrial {
             if (found.globalStatus == SectionStatus.WRONG_GENERATION) {
                 throw new IOException("the disk holds the statefile of another pool");
             }
-            agreement.onRead(found, reader::diskMark, reader::diskEcho, peers());
+            new DiskMarks(pool, reader).show(agreement, found, disk, peers());
             boolean isShown = found.status[self] == SectionStatus.VALID
                     && reader.diskMark(self) == agreement.mark()
                     && reader.diskEcho(self) == agreement.echo();
@@ -198,7 +195,7 @@ public final class DiskTrial {
 
     /** Called with each read that the agent is about to get. */
     void afterRead(StatefileSnapshot snapshot) {
-        agreement.onRead(snapshot, marks, echoes, peers());
+        marks.show(agreement, snapshot, disks.statefile(), peers());
         settle();
         List<ReopeningVdi> handles = disks.handles();
         snapshot.hasHangingWrite = false;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The counter-examples of {@code disks.pml}, as host 0 of three reads them. */
 class DiskAgreementTest {
     private static final int NOT_AGREED = 1;
+    private static final int HAS_AGREED = 2;
 
     private final DiskAgreement agreement = new DiskAgreement(3, 0, 1);
     private final StatefileSnapshot disk = new StatefileSnapshot(3);
@@ -52,6 +53,15 @@ class DiskAgreementTest {
         assertFalse(usesDiskAfterEchoesOf());
     }
 
+    @Test
+    void shouldFollowASingleMemberOnlyIfItReadsTheSameDisk() {
+        disk.section[1].currentLiveset = 0b111;
+        echoes[1] = Arrays.stream(marks).sum() | HAS_AGREED;
+
+        assertFalse(usesDiskThatIsReadBy(0b101));
+        assertTrue(usesDiskThatIsReadBy(0b011));
+    }
+
     private void reopen() {
         agreement.onOpened(1, DiskAgreement.State.ON_TRIAL);
         marks[0] = agreement.mark();
@@ -61,7 +71,11 @@ class DiskAgreementTest {
         for (int peer : peers) {
             echoes[peer] = Arrays.stream(marks).sum() | NOT_AGREED;
         }
-        agreement.onRead(disk, host -> marks[host], host -> echoes[host], 0b111);
+        return usesDiskThatIsReadBy(0b111);
+    }
+
+    private boolean usesDiskThatIsReadBy(long hosts) {
+        agreement.onRead(disk, host -> marks[host], host -> echoes[host], 0b111, hosts);
         return agreement.state() == DiskAgreement.State.AGREED;
     }
 }
