@@ -118,10 +118,10 @@ final class DiskAgreement {
      *
      * @param marks returns the mark in a host's section, also if this host lacks the key to verify that section
      * @param peers the hosts that must agree
-     * @param alike the hosts that are known to read the same disk as this one, which is all of them except in a move
+     * @param vouching the peers whose echo is enough by itself, if they already use the disk
      */
     synchronized void onRead(
-            StatefileSnapshot disk, IntUnaryOperator marks, IntUnaryOperator echoes, long peers, long alike) {
+            StatefileSnapshot disk, IntUnaryOperator marks, IntUnaryOperator echoes, long peers, long vouching) {
         int before = sum;
         sum = 0;
         for (int host = 0; host < hostCount; host++) {
@@ -139,7 +139,7 @@ final class DiskAgreement {
             if (disk.status[host] == SectionStatus.VALID && agrees(disk, host, itsEcho)) {
                 agreed = HostSet.with(agreed, host);
                 isInUse |= itsEcho == (sum | HAS_AGREED)
-                        && HostSet.contains(peers & alike & disk.section[host].currentLiveset, host);
+                        && HostSet.contains(vouching & disk.section[host].currentLiveset, host);
             }
         }
         if (isInUse || awaited(peers) == HostSet.EMPTY) {

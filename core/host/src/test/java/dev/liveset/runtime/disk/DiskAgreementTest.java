@@ -54,12 +54,12 @@ class DiskAgreementTest {
     }
 
     @Test
-    void shouldFollowASingleMemberOnlyIfItReadsTheSameDisk() {
+    void shouldFollowASingleMemberOnlyIfItCanVouchForTheDisk() {
         disk.section[1].currentLiveset = 0b111;
         echoes[1] = Arrays.stream(marks).sum() | HAS_AGREED;
 
-        assertFalse(usesDiskThatIsReadBy(0b101));
-        assertTrue(usesDiskThatIsReadBy(0b011));
+        assertFalse(usesDiskIfVouching(0b101));
+        assertTrue(usesDiskIfVouching(0b011));
     }
 
     private void reopen() {
@@ -71,10 +71,10 @@ class DiskAgreementTest {
         for (int peer : peers) {
             echoes[peer] = Arrays.stream(marks).sum() | NOT_AGREED;
         }
-        return usesDiskThatIsReadBy(0b111);
+        return usesDiskIfVouching(0b111);
     }
 
-    private boolean usesDiskThatIsReadBy(long hosts) {
+    private boolean usesDiskIfVouching(long hosts) {
         agreement.onRead(disk, host -> marks[host], host -> echoes[host], 0b111, hosts);
         return agreement.state() == DiskAgreement.State.AGREED;
     }

@@ -156,6 +156,7 @@ final class ResetPrices {
                     MOUNT_REPLICA,
                     MOUNT_FOLLOWER,
                     MOUNT_SNAPSHOT,
+                    MOUNT_MIRROR,
                     FAIL_REGIONS -> action.set() == config.allHosts() ? 0 : action.set();
             case LOSE_PACKETS, CORRUPT_PACKETS -> action.number() <= MOST_LOSS ? 0 : config.allHosts();
             case LOSE_NETWORK, PULL_CABLE, CUT_LINK_ON, CUT_ONE_WAY_ON, SPLIT_ON ->

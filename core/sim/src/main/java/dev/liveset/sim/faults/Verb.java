@@ -105,6 +105,8 @@ public enum Verb {
     MOUNT_FOLLOWER(Shape.SET_TIME),
     /** {@code mount-snapshot 110 for 10}: like mount-replica, but the handles work for three more cycles. */
     MOUNT_SNAPSHOT(Shape.SET_TIME),
+    /** {@code mount-mirror 110 for 10}: like mount-follower, for the disk that a host only writes during a move. */
+    MOUNT_MIRROR(Shape.SET_TIME),
     /** {@code fail-regions 110 for 10}: these hosts can write the sections, but no region. */
     FAIL_REGIONS(Shape.SET_TIME),
     /** {@code late-goodbye h1 for 100}: the first write of the host's goodbye fails, and lands when this fault ends. */

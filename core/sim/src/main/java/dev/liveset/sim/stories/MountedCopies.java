@@ -1,5 +1,6 @@
 package dev.liveset.sim.stories;
 
+import dev.liveset.Edition;
 import dev.liveset.HostSet;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
@@ -26,9 +27,9 @@ final class MountedCopies {
             unmount(active.remove(action));
             return;
         }
-        active.computeIfAbsent(action, any -> pool.disk().replicate(action.verb() == Verb.MOUNT_FOLLOWER));
+        boolean follows = action.verb() == Verb.MOUNT_FOLLOWER || action.verb() == Verb.MOUNT_MIRROR;
+        active.computeIfAbsent(action, any -> pool.disk().replicate(follows));
         if (action.verb() == Verb.MOUNT_SNAPSHOT) {
-
             pool.queue()
                     .after(SNAPSHOT_AGE_CYCLES * pool.config().timings().statefileIntervalNanos(), () -> mount(action));
         } else {
@@ -39,7 +40,9 @@ final class MountedCopies {
     private void mount(SimAction action) {
         for (SimHost host : pool.hosts()) {
             if (active.containsKey(action) && HostSet.contains(action.set(), host.index()) && host.isOnline()) {
-                String name = host.config().edition().statefile().disk();
+                Edition edition = host.config().edition();
+                boolean isMirror = action.verb() == Verb.MOUNT_MIRROR && edition.mirror() != null;
+                String name = (isMirror ? edition.mirror() : edition.statefile()).disk();
                 host.storage()
                         .mount()
                         .leadTo(new SimMount.Copy(

@@ -103,7 +103,7 @@ public final class TransientFaults {
             case FAIL_ALL_STORAGE -> pool.hosts().forEach(host -> host.storage().fail(change));
             case UNMOUNT -> links(action).forEach(link -> link.mount().unmount(change));
             case HANG_HANDLE -> host(action).storage().mount().hold(change);
-            case MOUNT_REPLICA, MOUNT_FOLLOWER, MOUNT_SNAPSHOT -> copies.change(action, change);
+            case MOUNT_REPLICA, MOUNT_FOLLOWER, MOUNT_SNAPSHOT, MOUNT_MIRROR -> copies.change(action, change);
             case FAIL_REGIONS -> links(action).forEach(link -> link.failRegions(change));
             case LATE_GOODBYE -> host(action).storage().delayGoodbye(change);
             case TEAR_WRITES -> host(action).storage().tear(change);
