@@ -16,18 +16,16 @@ import java.util.Optional;
 final class VmDisk {
     private static final int TAIL_BYTES = 400;
 
+    /** The resolution of the VMs' clock. */
+    private static final double TICK_SECONDS = 0.01;
+
     /** One line: an instance that ran on a host at a moment of the machine's monotonic time. */
     record Line(String instance, String host, double seconds) {}
 
-    private static final class Instance {
-        final String host;
-        final double first;
-        double last;
-
-        Instance(Line line) {
-            host = line.host;
-            first = line.seconds;
-            last = line.seconds;
+    /** The life of an instance, from its first line to its last. */
+    private record Life(String host, int firstLine, double firstSeconds, int lastLine, double lastSeconds) {
+        Life until(Life later) {
+            return new Life(host, firstLine, firstSeconds, later.lastLine, later.lastSeconds);
         }
     }
 
@@ -55,31 +53,25 @@ final class VmDisk {
         }
     }
 
-    /** The moments at which two instances ran at once. Must be empty. */
+    /**
+     * Describes each pair of instances that ran at once. The order of the lines decides this, because the times show no
+     * overlap for an instance that wrote only one line.
+     */
     List<String> overlaps() throws IOException {
         List<String> found = new ArrayList<>();
-        Map<String, Instance> instances = new LinkedHashMap<>();
-        for (String text : Files.readAllLines(file, StandardCharsets.UTF_8)) {
-            Optional<Line> line = parse(text);
-            if (line.isEmpty()) {
-                continue; // Cut off by a kill.
-            }
-            Line at = line.get();
-            instances.computeIfAbsent(at.instance, id -> new Instance(at)).last = at.seconds;
-        }
-        List<Instance> all = new ArrayList<>(instances.values());
-        for (int one = 0; one < all.size(); one++) {
-            for (int other = one + 1; other < all.size(); other++) {
-                double both = Math.min(all.get(one).last, all.get(other).last)
-                        - Math.max(all.get(one).first, all.get(other).first);
-                if (both > 0) {
+        List<Life> lives = lives();
+        for (int index = 0; index < lives.size(); index++) {
+            Life older = lives.get(index);
+            for (Life newer : lives.subList(index + 1, lives.size())) {
+                if (newer.firstLine < older.lastLine) {
+                    double seconds = Math.min(older.lastSeconds, newer.lastSeconds) - newer.firstSeconds;
                     found.add(String.format(
                             Locale.ROOT,
                             "%s ran on %s and on %s at once for %.2f s",
                             file.getFileName(),
-                            all.get(one).host,
-                            all.get(other).host,
-                            both));
+                            older.host,
+                            newer.host,
+                            Math.max(TICK_SECONDS, seconds)));
                 }
             }
         }
@@ -88,12 +80,21 @@ final class VmDisk {
 
     /** How many instances ever ran. */
     long instances() throws IOException {
-        return Files.readAllLines(file, StandardCharsets.UTF_8).stream()
+        return lives().size();
+    }
+
+    /** Returns the lives in the order in which they began. Skips a line that was cut off by a kill. */
+    private List<Life> lives() throws IOException {
+        List<Line> lines = Files.readAllLines(file, StandardCharsets.UTF_8).stream()
                 .map(VmDisk::parse)
                 .flatMap(Optional::stream)
-                .map(Line::instance)
-                .distinct()
-                .count();
+                .toList();
+        Map<String, Life> lives = new LinkedHashMap<>();
+        for (int number = 0; number < lines.size(); number++) {
+            Line line = lines.get(number);
+            lives.merge(line.instance, new Life(line.host, number, line.seconds, number, line.seconds), Life::until);
+        }
+        return List.copyOf(lives.values());
     }
 
     /** The machine's monotonic time now, as the VMs see it. */
