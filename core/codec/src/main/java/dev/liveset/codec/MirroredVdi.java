@@ -111,15 +111,36 @@ public final class MirroredVdi implements StatefileVdi {
         return PoolEditions.read(mirror, pool, keys).behind(shown);
     }
 
-    /** Reads each host's disk mark and running edition from the mirror, with one I/O and without verifying them. */
-    public void readMirror(int[] marks, long[] editions) throws IOException {
+    /**
+     * Reads each host's disk mark and running edition from the mirror, without verifying them. That takes one I/O. If it
+     * fails, the sections are read one by one.
+     *
+     * @return the hosts whose sections cannot be read; their entries mean nothing
+     */
+    public long readMirror(int[] marks, long[] editions) {
         int bytes = HostSectionLayout.offset(pool.hostCount() - 1) + SECTION;
+        long unreadable = HostSet.EMPTY;
         try (CheckedMemory sections = CheckedMemory.allocate(bytes)) {
-            mirror.read(0, sections.buffer(0, bytes));
+            boolean hasAll = tryToReadMirror(sections, 0, bytes);
             for (int host = 0; host < pool.hostCount(); host++) {
-                marks[host] = sections.getInt(HostSectionLayout.offset(host), HostSectionLayout.DISK_MARK);
-                editions[host] = PoolWordCodec.running(sections, HostSectionLayout.offset(host));
+                int at = HostSectionLayout.offset(host);
+                if (hasAll || tryToReadMirror(sections, at, SECTION)) {
+                    marks[host] = sections.getInt(at, HostSectionLayout.DISK_MARK);
+                    editions[host] = PoolWordCodec.running(sections, at);
+                } else {
+                    unreadable = HostSet.with(unreadable, host);
+                }
             }
+        }
+        return unreadable;
+    }
+
+    private boolean tryToReadMirror(CheckedMemory into, int offset, int bytes) {
+        try {
+            mirror.read(offset, into.buffer(offset, bytes));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -7,15 +7,14 @@ import dev.liveset.codec.StatefileStore;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
-import java.io.IOException;
-import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Passes the marks and echoes of a store's latest read to the {@link DiskAgreement}. At the <i>turn</i> of a move, some
- * hosts read the old disk and others the new one. A new mark then counts only if both disks show it, because an echo
- * through one disk would let its writer accept a copy of the other.
+ * Passes the marks and echoes of a store's latest read to the {@link DiskAgreement}. The <i>turn</i> of a move lasts from
+ * the proposal to read the other disk until the last member has switched to it. The members check the mirror before they
+ * agree to that, and the check says nothing about a handle that is opened later. During the turn, a new mark therefore
+ * counts only if both disks show it.
  */
 final class DiskMarks {
     private final PoolConfig pool;
@@ -26,8 +25,8 @@ final class DiskMarks {
     private final int[] marksOnMirror;
     private final long[] editionsOnMirror;
 
-    /** The hosts whose marks must be on the mirror too. */
-    private long compared;
+    /** The hosts whose marks do not count, because the mirror does not show them. */
+    private long notOnBoth;
 
     DiskMarks(PoolConfig pool, StatefileStore store) {
         this.pool = pool;
@@ -45,12 +44,12 @@ final class DiskMarks {
      */
     void show(DiskAgreement agreement, StatefileSnapshot found, StatefileVdi disk, long peers) {
         long vouching = peers;
-        compared = HostSet.EMPTY;
+        notOnBoth = HostSet.EMPTY;
         if (disk instanceof MirroredVdi both) {
             long asking = among(peers, isAsking);
             if (asking != HostSet.EMPTY) {
-                long turning = among(peers, this::holdsTheTurn);
-                compared = asking & readMirror(both, peers, turning);
+                long turning = among(peers, this::isTurning);
+                notOnBoth = asking & missingOnMirror(both, peers, turning != HostSet.EMPTY);
                 // A host that has switched has opened the old disk again, and nobody has checked that handle.
                 vouching &= ~among(turning, this::isAhead);
             }
@@ -59,16 +58,18 @@ final class DiskMarks {
     }
 
     private int mark(int host) {
-        int mark = store.diskMark(host);
-        return HostSet.contains(compared, host) && marksOnMirror[host] != mark ? 0 : mark;
+        return HostSet.contains(notOnBoth, host) ? 0 : store.diskMark(host);
     }
 
-    /** Whether the host knows that the pool has decided to read this host's mirror. */
-    private boolean holdsTheTurn(int host) {
+    /** Whether the host has proposed, promised or decided that the pool will read this host's mirror. */
+    private boolean isTurning(int host) {
         PoolWord word = store.word(host);
-        return word == null
-                ? isAhead(host)
-                : word.held().edition().statefile().equals(pool.edition().mirror());
+        return word == null ? isAhead(host) : readsTheMirror(word.held()) || readsTheMirror(word.next());
+    }
+
+    private boolean readsTheMirror(PoolConfig other) {
+        return other != null
+                && other.edition().statefile().equals(pool.edition().mirror());
     }
 
     private boolean isAhead(int host) {
@@ -80,25 +81,23 @@ final class DiskMarks {
     }
 
     /**
-     * Returns the hosts whose marks belong on both disks, which is none unless the move is at its turn. A host that is
-     * behind shows the turn if it has written to the mirror in its edition. Otherwise it has yet to open the mirror.
+     * Returns the hosts whose marks the mirror should show but does not, which is none outside the turn. Once this host
+     * has switched, a peer that is behind shows the turn if it has written to the mirror in its edition. Otherwise it has
+     * yet to open the mirror.
      */
-    private long readMirror(MirroredVdi both, long peers, long turning) {
+    private long missingOnMirror(MirroredVdi both, long peers, boolean isTurnAhead) {
         long behind = among(peers, this::isBehind);
-        if ((turning | behind) == HostSet.EMPTY) {
+        if (!isTurnAhead && behind == HostSet.EMPTY) {
             return HostSet.EMPTY;
         }
-        try {
-            both.readMirror(marksOnMirror, editionsOnMirror);
-        } catch (IOException e) {
-            Arrays.fill(marksOnMirror, 0); // No new mark counts. The next write reports the error.
-            return peers;
+        long unreadable = both.readMirror(marksOnMirror, editionsOnMirror);
+        long missing = unreadable | among(peers, host -> marksOnMirror[host] != store.diskMark(host));
+        if (isTurnAhead) {
+            return missing;
         }
-        if (turning != HostSet.EMPTY) {
-            return peers;
-        }
-        long missing = among(behind, host -> editionsOnMirror[host] < Math.max(1, store.runningEdition(host)));
-        return missing == behind ? HostSet.EMPTY : peers & ~missing;
+        long withoutMirror =
+                among(behind & ~unreadable, host -> editionsOnMirror[host] < Math.max(1, store.runningEdition(host)));
+        return withoutMirror == behind ? HostSet.EMPTY : missing & ~withoutMirror;
     }
 
     private static long among(long hosts, IntPredicate condition) {

@@ -81,6 +81,14 @@ public final class SimStatefile {
         return copy.equals(outdated);
     }
 
+    /** A copy of the mirror does no harm until a member reads that disk. */
+    private boolean hasWrittenToACopy() {
+        return host.pool().hosts().stream()
+                .filter(reader -> reader.equals(host) || reader.isOnline())
+                .anyMatch(reader -> vdi.hasWrittenToCopyOf(
+                        reader.config().edition().statefile().disk()));
+    }
+
     private void onSectionWritten(long checksum) {
         sections.add(checksum);
         if (sections.size() > KEPT_SECTIONS) {
@@ -338,9 +346,7 @@ public final class SimStatefile {
             attempt();
             List<DiskWrite> writes = vdi.collected();
             ok = !vdi.hasFailed();
-            if (effect != null
-                    && vdi.hasWrittenToCopyOf(
-                            host.config().edition().statefile().disk())) {
+            if (effect != null && hasWrittenToACopy()) {
                 host.pool()
                         .claims()
                         .violated(
