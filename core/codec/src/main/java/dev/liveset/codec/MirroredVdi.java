@@ -8,7 +8,6 @@ import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.region.SlotLayout;
 import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.codec.section.HostSectionLayout;
-import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -112,12 +111,12 @@ public final class MirroredVdi implements StatefileVdi {
     }
 
     /**
-     * Reads each host's disk mark and running edition from the mirror, without verifying them. That takes one I/O. If it
-     * fails, the sections are read one by one.
+     * Reads each host's disk mark from the mirror, without verifying it. That takes one I/O. If it fails, the sections are
+     * read one by one.
      *
      * @return the hosts whose sections cannot be read; their entries mean nothing
      */
-    public long readMirror(int[] marks, long[] editions) {
+    public long readMarksOnMirror(int[] marks) {
         int bytes = HostSectionLayout.offset(pool.hostCount() - 1) + SECTION;
         long unreadable = HostSet.EMPTY;
         try (CheckedMemory sections = CheckedMemory.allocate(bytes)) {
@@ -126,7 +125,6 @@ public final class MirroredVdi implements StatefileVdi {
                 int at = HostSectionLayout.offset(host);
                 if (hasAll || tryToReadMirror(sections, at, SECTION)) {
                     marks[host] = sections.getInt(at, HostSectionLayout.DISK_MARK);
-                    editions[host] = PoolWordCodec.running(sections, at);
                 } else {
                     unreadable = HostSet.with(unreadable, host);
                 }
