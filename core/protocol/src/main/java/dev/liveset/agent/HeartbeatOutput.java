@@ -32,8 +32,8 @@ final class HeartbeatOutput {
     /** The master at the last step, or -1. Always -1 beside xhad. */
     private int master = -1;
 
-    /** The hosts that the last section agrees to remove from the pool. */
-    private long toRemove;
+    /** The hosts that must not join, because of the vote in the last section. */
+    private long unwelcome;
 
     HeartbeatOutput(AgentParts parts) {
         beats = parts.beats;
@@ -81,11 +81,11 @@ final class HeartbeatOutput {
             publisher.fill(write.section, nowNanos);
             write.section.networkSigns |= forecast.sign() | regions.sign(recovery.awaitedHosts());
             changes.beforeWrite(write.section);
-            toRemove = changes.hostsToRemove();
+            unwelcome = changes.unwelcomeHosts();
             effects.add(write);
             lease.writeBegins(write.section);
         }
-        joins.refuseJoins(toRemove | packets.unfit());
+        joins.refuseJoins(unwelcome | packets.unfit());
         if (statefile.isReadDue()) {
             changes.beforeRead();
         }

@@ -185,6 +185,17 @@ public final class EditionVote {
         return running.allHosts() & ~(next == null ? held : next).countedHosts();
     }
 
+    /**
+     * Returns the hosts that must not join now. Besides {@link #hostsToRemove()}, these are all hosts outside the liveset
+     * once the pool has decided to read another disk. Only the hosts that voted have shown that they share that disk. The
+     * others join after the switch, and so through that disk.
+     */
+    public long unwelcomeHosts() {
+        boolean changesDisk =
+                held.edition().statefile().equals(running.edition().mirror());
+        return hostsToRemove() | (changesDisk ? running.allHosts() & ~HostSet.with(members, self) : HostSet.EMPTY);
+    }
+
     /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */
     public PoolConfig pending() {
         if (number(held) > number(running)) {

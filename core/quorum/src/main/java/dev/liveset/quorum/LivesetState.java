@@ -56,7 +56,7 @@ final class LivesetState {
     boolean disarmed;
     /** Hosts that this host would have removed if it were armed. It keeps them until they return. */
     long kept;
-    /** Hosts that a change is about to remove from the pool, or whose packets are mostly lost. */
+    /** Hosts that a change of the pool keeps out, or whose packets are mostly lost. */
     long unwelcome;
     /** Members that a verdict has found to be running without the statefile, under the majority policy. */
     long withoutStatefile;

@@ -8,11 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
+import dev.liveset.PoolSteps;
+import dev.liveset.StatefilePlace;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host 0 of three votes. */
 class EditionVoteTest {
@@ -22,7 +27,7 @@ class EditionVoteTest {
     private final PoolConfig pool = QuorumPools.pool(3);
     private final PoolConfig first = pool.withEdition(pool.edition().following(pool, 1));
     private final PoolConfig second = pool.withEdition(pool.edition().following(pool, 2));
-    private final EditionVote vote = new EditionVote(pool, 0, next -> null, next -> true);
+    private EditionVote vote = new EditionVote(pool, 0, next -> null, next -> true);
     private final StatefileSnapshot snapshot = new StatefileSnapshot(3);
     private final PoolWord[] words = new PoolWord[3];
 
@@ -109,6 +114,36 @@ class EditionVoteTest {
         snapshot.section[2].excludedHosts = HostSet.of(0) | HostSet.of(1);
 
         assertTrue(vote.refusalOfRestart(first, 0b011).contains("turn HA on"));
+    }
+
+    @Test
+    void shouldKeepOtherHostsOutOnceThePoolHasDecidedToReadAnotherDisk() {
+        assertEquals(HostSet.of(2), unwelcomeAfterStepOfMove(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void shouldLetHostsJoinDuringTheOtherStepsOfAMove(int step) {
+        assertEquals(HostSet.EMPTY, unwelcomeAfterStepOfMove(step));
+    }
+
+    /** Host 2 is outside the liveset, and host 1 decides the step. */
+    private long unwelcomeAfterStepOfMove(int step) {
+        List<PoolConfig> steps = PoolSteps.between(pool, pool.withStatefile(new StatefilePlace("new", 5)));
+        PoolConfig running = step == 0 ? pool : steps.get(step - 1);
+        PoolConfig decided =
+                steps.get(step).withEdition(steps.get(step).edition().following(running, 1));
+        vote = new EditionVote(running, 0, next -> null, next -> true);
+        for (HostSection section : snapshot.section) {
+            section.currentLiveset = 0b011;
+            section.proposedLiveset = 0b011;
+        }
+        cycle();
+        assertEquals(HostSet.EMPTY, vote.unwelcomeHosts());
+
+        words[1] = new PoolWord(0, decided, null, 0);
+        assertEquals(decided, cycles().held());
+        return vote.unwelcomeHosts();
     }
 
     private void promiseSecondAndSeeFirstHeld() {

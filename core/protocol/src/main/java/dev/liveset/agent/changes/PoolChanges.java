@@ -245,9 +245,9 @@ public final class PoolChanges {
         return switcher.delaysArming();
     }
 
-    /** Returns the hosts that must not join, because this host has agreed to remove them from the pool. */
-    public long hostsToRemove() {
-        return vote.hostsToRemove();
+    /** Returns the hosts that must not join, because of a change that this host has agreed to. */
+    public long unwelcomeHosts() {
+        return vote.unwelcomeHosts();
     }
 
     /** Returns why this host cannot run the configuration, null if it can, or {@link EditionVote#NOT_YET}. */

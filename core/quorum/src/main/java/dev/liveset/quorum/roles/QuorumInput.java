@@ -39,7 +39,7 @@ public interface QuorumInput {
     boolean confirmOff(long nowNanos, int host);
 
     /**
-     * Sets the hosts that a change is about to remove from the pool, or whose packets are mostly lost. Their requests to
+     * Sets the hosts that a change of the pool keeps out, or whose packets are mostly lost. Their requests to
      * join are not accepted, and a starting host does not join them.
      */
     void refuseJoins(long hosts);
