@@ -23,6 +23,7 @@ final class DiskMarks {
     private final IntUnaryOperator echoes;
     private final IntPredicate isAsking;
     private final int[] marksOnMirror;
+    private final long[] incarnationsOnMirror;
 
     /** The hosts whose marks do not count, because the mirror does not show them. */
     private long notOnBoth;
@@ -33,6 +34,7 @@ final class DiskMarks {
         echoes = store::diskEcho;
         isAsking = host -> DiskAgreement.asksForEchoes(store.diskEcho(host));
         marksOnMirror = new int[pool.hostCount()];
+        incarnationsOnMirror = new long[pool.hostCount()];
     }
 
     /**
@@ -47,9 +49,7 @@ final class DiskMarks {
             long asking = among(peers, isAsking);
             if (asking != HostSet.EMPTY) {
                 long turning = among(peers, this::isTurning);
-                if (turning != HostSet.EMPTY || isAnyBehindTheTurn(peers)) {
-                    notOnBoth = missingOnMirror(both, asking);
-                }
+                notOnBoth = asking & missingOnMirror(both, peers, turning != HostSet.EMPTY);
                 // A host that has switched has opened the old disk again, and nobody has checked that handle.
                 vouching &= ~among(turning, this::isAhead);
             }
@@ -81,28 +81,22 @@ final class DiskMarks {
     }
 
     /**
-     * Whether this host has switched disks and a peer has not. A peer is also behind in the first step of a move, where it
-     * has yet to open the mirror. That must be proven, because a late write can hide what a peer has done since.
+     * Returns the hosts whose marks the mirror should show but does not, which is none outside the turn. Once this host
+     * has switched, a peer that is behind shows the turn if it has ever written to the mirror. Otherwise the move has just
+     * begun. What it wrote there proves nothing more, because that may be a late write.
      */
-    private boolean isAnyBehindTheTurn(long peers) {
-        return among(peers, this::isBehind) != HostSet.EMPTY && among(peers, this::provesFirstStep) == HostSet.EMPTY;
-    }
-
-    /** Whether the host's section shows that the previous edition had only one disk. That is true however old it is. */
-    private boolean provesFirstStep(int host) {
-        PoolWord word = store.word(host);
-        return word != null && (isPreviousWithOneDisk(word.held()) || isPreviousWithOneDisk(word.before()));
-    }
-
-    private boolean isPreviousWithOneDisk(PoolConfig other) {
-        return other != null
-                && other.edition().number() == pool.edition().after()
-                && other.edition().mirror() == null;
-    }
-
-    private long missingOnMirror(MirroredVdi both, long hosts) {
-        long unreadable = both.readMarksOnMirror(marksOnMirror);
-        return hosts & unreadable | among(hosts, host -> marksOnMirror[host] != store.diskMark(host));
+    private long missingOnMirror(MirroredVdi both, long peers, boolean isTurnAhead) {
+        long behind = among(peers, this::isBehind);
+        if (!isTurnAhead && behind == HostSet.EMPTY) {
+            return HostSet.EMPTY;
+        }
+        long unreadable = both.readMirror(marksOnMirror, incarnationsOnMirror);
+        long missing = unreadable | among(peers, host -> marksOnMirror[host] != store.diskMark(host));
+        if (isTurnAhead) {
+            return missing;
+        }
+        long withoutMirror = among(behind & ~unreadable, host -> incarnationsOnMirror[host] == 0);
+        return withoutMirror == behind ? HostSet.EMPTY : missing & ~withoutMirror;
     }
 
     private static long among(long hosts, IntPredicate condition) {
