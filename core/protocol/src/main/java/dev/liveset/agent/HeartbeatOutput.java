@@ -82,6 +82,7 @@ final class HeartbeatOutput {
             write.section.networkSigns |= forecast.sign() | regions.sign(recovery.awaitedHosts());
             changes.beforeWrite(write.section);
             unwelcome = changes.unwelcomeHosts();
+            joins.deferJoins(changes.defersJoins());
             effects.add(write);
             lease.writeBegins(write.section);
         }

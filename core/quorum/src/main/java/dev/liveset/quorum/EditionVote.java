@@ -191,9 +191,20 @@ public final class EditionVote {
      * others join after the switch, and so through that disk.
      */
     public long unwelcomeHosts() {
-        boolean changesDisk =
-                held.edition().statefile().equals(running.edition().mirror());
-        return hostsToRemove() | (changesDisk ? running.allHosts() & ~HostSet.with(members, self) : HostSet.EMPTY);
+        long outside = running.allHosts() & ~HostSet.with(members, self);
+        return hostsToRemove() | (readsTheMirror(held) ? outside : HostSet.EMPTY);
+    }
+
+    /**
+     * Returns whether this host must not be the first to accept a joining host. It has promised to read another disk, so
+     * the proposer may have decided already and refuse that host. The join could then neither succeed nor be taken back.
+     */
+    public boolean defersJoins() {
+        return promisedProposal != NO_PROPOSAL && readsTheMirror(promisedEdition);
+    }
+
+    private boolean readsTheMirror(PoolConfig pool) {
+        return pool.edition().statefile().equals(running.edition().mirror());
     }
 
     /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */

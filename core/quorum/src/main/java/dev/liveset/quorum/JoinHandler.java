@@ -140,11 +140,24 @@ final class JoinHandler {
             return ackedByAll(host) ? added : null;
         }
         boolean onStatefile = HostSet.contains(state.sfdomain & ~seen.unwritten, host) || state.sr2;
-        boolean mayAck = !inRound && allHeard(nowNanos) && !HostSet.contains(state.unwelcome, host);
+        boolean mayAck = !inRound && allHeard(nowNanos) && isWelcome(host);
         if (mayAck && onStatefile && isStillAsking(nowNanos, host) && mayEnterNow()) {
             return state.sr2 ? RuleBranch.JOIN_ACKED_UNDER_RULE_2 : RuleBranch.JOIN_ACKED;
         }
         return inRound ? RuleBranch.JOIN_ACK_WAITS_FOR_ROUND : null;
+    }
+
+    private boolean isWelcome(int joiner) {
+        return !HostSet.contains(state.unwelcome, joiner) && (!state.defersJoins || ackedByAnother(joiner));
+    }
+
+    private boolean ackedByAnother(int joiner) {
+        for (long rest = HostSet.without(state.current, state.self); rest != 0; rest &= rest - 1) {
+            if (HostSet.contains(seen.heardProposed[HostSet.lowest(rest)], joiner)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -100,6 +100,11 @@ public interface LivesetQuorum extends QuorumInput, QuorumView {
     /** @hidden */
     @Internal
     @Override
+    default void deferJoins(boolean defers) {}
+
+    /** @hidden */
+    @Internal
+    @Override
     default void onAwaited(long hosts) {}
 
     /** @hidden */

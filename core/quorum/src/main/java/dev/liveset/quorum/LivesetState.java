@@ -58,6 +58,8 @@ final class LivesetState {
     long kept;
     /** Hosts that a change of the pool keeps out, or whose packets are mostly lost. */
     long unwelcome;
+    /** Whether this host accepts a joining host only after another member has. */
+    boolean defersJoins;
     /** Members that a verdict has found to be running without the statefile, under the majority policy. */
     long withoutStatefile;
     /**

@@ -110,6 +110,11 @@ public final class RendezvousQuorum implements LivesetQuorum {
     }
 
     @Override
+    public void deferJoins(boolean defers) {
+        state.defersJoins = defers;
+    }
+
+    @Override
     public void onAwaited(long hosts) {
         blockers.onAwaited(hosts);
     }

@@ -186,6 +186,30 @@ class JoinStoriesTest {
     }
 
     @Test
+    void shouldAcceptADeferredJoinOnlyAfterAnotherMember() {
+        PeerFixture fixture = PeerFixture.online(3, 0);
+        fixture.peers[2].silent();
+        fixture.peers[2].excluded = true;
+        for (int tick = 0; tick < 200 && HostSet.contains(fixture.quorum.currentLiveset(), 2); tick++) {
+            fixture.peers[1].mirror(fixture.quorum);
+            fixture.run(1);
+        }
+        fixture.quorum.deferJoins(true);
+        fixture.peers[2].restart();
+        fixture.peers[2].heard = true;
+        fixture.peers[2].seen = true;
+        fixture.peers[2].asksToJoin(0b011, 2);
+        fixture.peers[1].online(0b011);
+        fixture.run(5);
+        assertEquals(0b011L, fixture.quorum.proposedLiveset());
+
+        fixture.peers[1].proposed = 0b111;
+        fixture.run(2);
+
+        assertEquals(0b111L, fixture.quorum.proposedLiveset());
+    }
+
+    @Test
     void shouldNotTakeAHostByItsSectionThatTheMembersAreAboutToRemove() {
         PeerFixture fixture = enteredBesideAHostThatItCannotHear(0b1011);
         fixture.peers[0].current = 0b1111;

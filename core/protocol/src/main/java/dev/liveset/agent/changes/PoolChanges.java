@@ -250,6 +250,11 @@ public final class PoolChanges {
         return vote.unwelcomeHosts();
     }
 
+    /** Returns whether this host must leave it to another member to accept a joining host first. */
+    public boolean defersJoins() {
+        return vote.defersJoins();
+    }
+
     /** Returns why this host cannot run the configuration, null if it can, or {@link EditionVote#NOT_YET}. */
     private String judge(PoolConfig next) {
         if (facts == null) {

@@ -44,6 +44,9 @@ public interface QuorumInput {
      */
     void refuseJoins(long hosts);
 
+    /** Sets whether this host accepts a request to join only after another member has accepted it. */
+    void deferJoins(boolean defers);
+
     /** Sets the members without the statefile whose answer this host is waiting for as master. */
     void onAwaited(long hosts);
 
