@@ -4,7 +4,6 @@ import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.bytes.CheckedMemory;
-import dev.liveset.codec.bytes.TrailerLayout;
 import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.region.SlotLayout;
 import dev.liveset.codec.section.GlobalSectionLayout;
@@ -112,12 +111,12 @@ public final class MirroredVdi implements StatefileVdi {
     }
 
     /**
-     * Reads each host's disk mark and incarnation from the mirror, without verifying them. That takes one I/O. If it fails,
-     * the sections are read one by one. The incarnation is 0 if the host has not written since the disk was formatted.
+     * Reads each host's disk mark from the mirror, without verifying it. That takes one I/O. If it fails, the sections are
+     * read one by one.
      *
      * @return the hosts whose sections cannot be read; their entries mean nothing
      */
-    public long readMirror(int[] marks, long[] incarnations) {
+    public long readMarksOnMirror(int[] marks) {
         int bytes = HostSectionLayout.offset(pool.hostCount() - 1) + SECTION;
         long unreadable = HostSet.EMPTY;
         try (CheckedMemory sections = CheckedMemory.allocate(bytes)) {
@@ -126,7 +125,6 @@ public final class MirroredVdi implements StatefileVdi {
                 int at = HostSectionLayout.offset(host);
                 if (hasAll || tryToReadMirror(sections, at, SECTION)) {
                     marks[host] = sections.getInt(at, HostSectionLayout.DISK_MARK);
-                    incarnations[host] = sections.getLong(at + HostSectionLayout.TRAILER + TrailerLayout.INCARNATION);
                 } else {
                     unreadable = HostSet.with(unreadable, host);
                 }

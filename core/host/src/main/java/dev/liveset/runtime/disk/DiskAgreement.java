@@ -17,11 +17,14 @@ final class DiskAgreement {
     /** A peer's echo is on the disk after three of its cycles. One more allows for a heartbeat that was delayed. */
     private static final int CYCLES_TO_ECHO = 4;
 
-    /** The lowest bits of an echo say whether its writer has agreed on the disk. In a mark, they are 0. */
+    /** The lowest bits of an echo say whether its writer has agreed on the disk. Those of a mark are not summed. */
     private static final int STATE_BITS = 3;
 
     private static final int NOT_AGREED = 1;
     private static final int HAS_AGREED = 2;
+
+    /** Set in the marks of a host that writes to both disks of a move. */
+    private static final int ON_BOTH_DISKS = 1;
 
     enum State {
         /** The host has joined through this handle, or its mark was echoed by every peer or by a member in this state. */
@@ -55,11 +58,15 @@ final class DiskAgreement {
     /** The peers whose echo the next read must show. */
     private long due;
 
-    /** @param intervalNanos the usual time between two cycles */
-    DiskAgreement(int hostCount, int self, long intervalNanos) {
+    /**
+     * @param intervalNanos the usual time between two cycles
+     * @param hasMirror whether this host writes to two disks
+     */
+    DiskAgreement(int hostCount, int self, long intervalNanos, boolean hasMirror) {
         this.hostCount = hostCount;
         this.self = self;
         this.intervalNanos = intervalNanos;
+        mark = hasMirror ? ON_BOTH_DISKS : 0;
 
         sequences = new int[hostCount];
         cycles = new int[hostCount];
@@ -84,10 +91,15 @@ final class DiskAgreement {
         return (echo & STATE_BITS) == NOT_AGREED;
     }
 
+    /** Whether the writer of this mark says that it writes to both disks of a move. */
+    static boolean isOnBothDisks(int mark) {
+        return (mark & ON_BOTH_DISKS) != 0;
+    }
+
     /** Begins with a new handle. The time makes its mark differ from all earlier ones. */
     synchronized void onOpened(long nowNanos, State next) {
         long mixed = (nowNanos + self + 64L * mark) * 0x9E37_79B9_7F4A_7C15L;
-        mark = (int) ((mixed ^ mixed >>> 29) * 0xBF58_476D_1CE4_E5B9L >>> 32) & ~STATE_BITS;
+        mark = (int) ((mixed ^ mixed >>> 29) * 0xBF58_476D_1CE4_E5B9L >>> 32) & ~STATE_BITS | mark & ON_BOTH_DISKS;
 
         state = next;
         agreed = HostSet.of(self);

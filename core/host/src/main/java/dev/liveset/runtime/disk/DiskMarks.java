@@ -5,6 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.MirroredVdi;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.statefile.PoolWord;
+import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
 import java.util.function.IntPredicate;
@@ -23,7 +24,6 @@ final class DiskMarks {
     private final IntUnaryOperator echoes;
     private final IntPredicate isAsking;
     private final int[] marksOnMirror;
-    private final long[] incarnationsOnMirror;
 
     /** The hosts whose marks do not count, because the mirror does not show them. */
     private long notOnBoth;
@@ -34,7 +34,6 @@ final class DiskMarks {
         echoes = store::diskEcho;
         isAsking = host -> DiskAgreement.asksForEchoes(store.diskEcho(host));
         marksOnMirror = new int[pool.hostCount()];
-        incarnationsOnMirror = new long[pool.hostCount()];
     }
 
     /**
@@ -49,7 +48,12 @@ final class DiskMarks {
             long asking = among(peers, isAsking);
             if (asking != HostSet.EMPTY) {
                 long turning = among(peers, this::isTurning);
-                notOnBoth = asking & missingOnMirror(both, peers, turning != HostSet.EMPTY);
+                // A host that is behind either has yet to open the mirror, or still reads it. Its mark says which.
+                long behind = among(peers, this::isBehind);
+                long withoutMirror = among(behind, host -> showsOneDisk(found, host));
+                if (turning != HostSet.EMPTY || behind != withoutMirror) {
+                    notOnBoth = missingOnMirror(both, asking & ~withoutMirror);
+                }
                 // A host that has switched has opened the old disk again, and nobody has checked that handle.
                 vouching &= ~among(turning, this::isAhead);
             }
@@ -72,6 +76,10 @@ final class DiskMarks {
                 && other.edition().statefile().equals(pool.edition().mirror());
     }
 
+    private boolean showsOneDisk(StatefileSnapshot found, int host) {
+        return found.status[host] != SectionStatus.UNREADABLE && !DiskAgreement.isOnBothDisks(store.diskMark(host));
+    }
+
     private boolean isAhead(int host) {
         return store.runningEdition(host) > pool.edition().number();
     }
@@ -80,23 +88,9 @@ final class DiskMarks {
         return store.runningEdition(host) < pool.edition().number();
     }
 
-    /**
-     * Returns the hosts whose marks the mirror should show but does not, which is none outside the turn. Once this host
-     * has switched, a peer that is behind shows the turn if it has ever written to the mirror. Otherwise the move has just
-     * begun. What it wrote there proves nothing more, because that may be a late write.
-     */
-    private long missingOnMirror(MirroredVdi both, long peers, boolean isTurnAhead) {
-        long behind = among(peers, this::isBehind);
-        if (!isTurnAhead && behind == HostSet.EMPTY) {
-            return HostSet.EMPTY;
-        }
-        long unreadable = both.readMirror(marksOnMirror, incarnationsOnMirror);
-        long missing = unreadable | among(peers, host -> marksOnMirror[host] != store.diskMark(host));
-        if (isTurnAhead) {
-            return missing;
-        }
-        long withoutMirror = among(behind & ~unreadable, host -> incarnationsOnMirror[host] == 0);
-        return withoutMirror == behind ? HostSet.EMPTY : missing & ~withoutMirror;
+    private long missingOnMirror(MirroredVdi both, long hosts) {
+        long unreadable = both.readMarksOnMirror(marksOnMirror);
+        return hosts & unreadable | among(hosts, host -> marksOnMirror[host] != store.diskMark(host));
     }
 
     private static long among(long hosts, IntPredicate condition) {

@@ -60,7 +60,11 @@ public final class HostDisks {
         keys = ports.keys();
         clock = ports.clock();
         port = ports.disks();
-        agreement = new DiskAgreement(pool.hostCount(), self, pool.timings().statefileIntervalNanos());
+        agreement = new DiskAgreement(
+                pool.hostCount(),
+                self,
+                pool.timings().statefileIntervalNanos(),
+                pool.edition().mirror() != null);
         recognizer = new DiskRecognizer(pool, self, keys, clock);
         hasDeadlines = port != null && ports.nextPool() != null;
         threadName = "liveset-disk-" + pool.host(self).name();

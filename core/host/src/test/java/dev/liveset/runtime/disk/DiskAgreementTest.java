@@ -14,7 +14,7 @@ class DiskAgreementTest {
     private static final int NOT_AGREED = 1;
     private static final int HAS_AGREED = 2;
 
-    private final DiskAgreement agreement = new DiskAgreement(3, 0, 1);
+    private final DiskAgreement agreement = new DiskAgreement(3, 0, 1, false);
     private final StatefileSnapshot disk = new StatefileSnapshot(3);
     private final int[] marks = {0, 100, 200};
     private final int[] echoes = {NOT_AGREED, NOT_AGREED, NOT_AGREED};
@@ -60,6 +60,17 @@ class DiskAgreementTest {
 
         assertFalse(usesDiskIfVouching(0b101));
         assertTrue(usesDiskIfVouching(0b011));
+    }
+
+    @Test
+    void shouldSayInEveryMarkWhetherTheHostWritesToBothDisks() {
+        DiskAgreement mirroring = new DiskAgreement(3, 0, 1, true);
+        for (int handle = 0; handle < 20; handle++) {
+            assertTrue(DiskAgreement.isOnBothDisks(mirroring.mark()));
+            assertFalse(DiskAgreement.isOnBothDisks(agreement.mark()));
+            mirroring.onOpened(handle, DiskAgreement.State.ON_TRIAL);
+            agreement.onOpened(handle, DiskAgreement.State.ON_TRIAL);
+        }
     }
 
     private void reopen() {
