@@ -196,15 +196,25 @@ public final class EditionVote {
     }
 
     /**
-     * Returns whether this host must not be the first to accept a joining host. It has promised to read another disk, so
-     * the proposer may have decided already and refuse that host. The join could then neither succeed nor be taken back.
+     * Returns whether this host must not be the first to accept a joining host. While the pool votes on reading another
+     * disk, only the proposer knows whether it has decided and will refuse that host. The sections show the vote, so an
+     * agent that has resumed knows of it too.
      */
     public boolean defersJoins() {
-        return promisedProposal != NO_PROPOSAL && readsTheMirror(promisedEdition);
+        if (running.edition().mirror() == null || isProposer()) {
+            return false;
+        }
+        boolean isVoting = words == null || readsTheMirror(pending());
+        for (long rest = members; rest != 0 && !isVoting; rest &= rest - 1) {
+            PoolWord word = words[HostSet.lowest(rest)];
+            isVoting = word != null && (readsTheMirror(word.next()) || readsTheMirror(word.held()));
+        }
+        return isVoting;
     }
 
     private boolean readsTheMirror(PoolConfig pool) {
-        return pool.edition().statefile().equals(running.edition().mirror());
+        return pool != null
+                && pool.edition().statefile().equals(running.edition().mirror());
     }
 
     /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */

@@ -127,6 +127,21 @@ class EditionVoteTest {
         assertEquals(HostSet.EMPTY, unwelcomeAfterStepOfMove(step));
     }
 
+    @Test
+    void shouldDeferJoinsUntilNoMemberShowsAPromiseToReadAnotherDisk() {
+        List<PoolConfig> steps = PoolSteps.between(pool, pool.withStatefile(new StatefilePlace("new", 5)));
+        vote = new EditionVote(steps.get(0), 0, next -> null, next -> true);
+        // This agent has resumed, and host 1 has yet to notice that its predecessor's proposal is gone.
+        words[1] = new PoolWord(0, steps.get(0), steps.get(1), 1 << 6);
+        cycle();
+        assertTrue(vote.defersJoins());
+
+        words[1] = new PoolWord(0, steps.get(0), null, 0);
+        cycle();
+
+        assertFalse(vote.defersJoins());
+    }
+
     /** Host 2 is outside the liveset, and host 1 decides the step. */
     private long unwelcomeAfterStepOfMove(int step) {
         List<PoolConfig> steps = PoolSteps.between(pool, pool.withStatefile(new StatefilePlace("new", 5)));
