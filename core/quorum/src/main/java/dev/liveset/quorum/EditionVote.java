@@ -204,12 +204,23 @@ public final class EditionVote {
         if (running.edition().mirror() == null || isProposer()) {
             return false;
         }
-        boolean isVoting = words == null || readsTheMirror(pending());
+        boolean isVoting = words == null || promisedProposal != NO_PROPOSAL && readsTheMirror(promisedEdition);
         for (long rest = members; rest != 0 && !isVoting; rest &= rest - 1) {
-            PoolWord word = words[HostSet.lowest(rest)];
-            isVoting = word != null && (readsTheMirror(word.next()) || readsTheMirror(word.held()));
+            isVoting = mayChangeDisk(HostSet.lowest(rest));
         }
         return isVoting;
+    }
+
+    /**
+     * A promise can outlast its proposal for as long as the pool is not settled. It therefore counts only if this host has
+     * held that edition, because the member may yet follow the decision.
+     */
+    private boolean mayChangeDisk(int member) {
+        PoolWord word = words[member];
+        if (word == null || !readsTheMirror(word.next())) {
+            return word != null && readsTheMirror(word.held());
+        }
+        return (word.proposal() & 63) == member || number(word.next()) == failed;
     }
 
     private boolean readsTheMirror(PoolConfig pool) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Host 0 of three votes. */
 class EditionVoteTest {
     private static final long ALL = 0b111;
+    private static final long OF_HOST_0 = 1 << 6;
     private static final long OF_HOST_2 = 1 << 6 | 2;
 
     private final PoolConfig pool = QuorumPools.pool(3);
@@ -128,18 +129,39 @@ class EditionVoteTest {
     }
 
     @Test
-    void shouldDeferJoinsUntilNoMemberShowsAPromiseToReadAnotherDisk() {
-        List<PoolConfig> steps = PoolSteps.between(pool, pool.withStatefile(new StatefilePlace("new", 5)));
-        vote = new EditionVote(steps.get(0), 0, next -> null, next -> true);
-        // This agent has resumed, and host 1 has yet to notice that its predecessor's proposal is gone.
-        words[1] = new PoolWord(0, steps.get(0), steps.get(1), 1 << 6);
+    void shouldDeferJoinsWhileAMemberMayFollowTheDecisionOfItsPredecessor() {
+        PoolConfig turn = voteDuringMove();
+        words[0] = new PoolWord(0, turn, null, 0);
+        words[1] = new PoolWord(0, vote.held(), turn, OF_HOST_0);
         cycle();
         assertTrue(vote.defersJoins());
 
-        words[1] = new PoolWord(0, steps.get(0), null, 0);
+        words[1] = new PoolWord(0, vote.held(), null, 0);
         cycle();
 
         assertFalse(vote.defersJoins());
+    }
+
+    @Test
+    void shouldNotDeferJoinsForAPromiseThatOutlastsItsProposal() {
+        PoolConfig turn = voteDuringMove();
+        snapshot.section[0].proposedLiveset = 0b011; // The pool is not settled, so this host does not vote.
+        words[1] = new PoolWord(0, vote.held(), turn, OF_HOST_2);
+        words[2] = words[1];
+        cycle();
+        assertTrue(vote.defersJoins());
+
+        words[2] = new PoolWord(0, vote.held(), null, 0);
+        cycle();
+
+        assertFalse(vote.defersJoins());
+    }
+
+    /** Lets this host run the first step of a move, and returns the second. */
+    private PoolConfig voteDuringMove() {
+        List<PoolConfig> steps = PoolSteps.between(pool, pool.withStatefile(new StatefilePlace("new", 5)));
+        vote = new EditionVote(steps.get(0), 0, next -> null, next -> true);
+        return steps.get(1).withEdition(steps.get(1).edition().following(steps.get(0), 1));
     }
 
     /** Host 2 is outside the liveset, and host 1 decides the step. */
