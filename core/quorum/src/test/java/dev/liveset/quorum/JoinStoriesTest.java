@@ -39,22 +39,11 @@ class JoinStoriesTest {
 
     @Test
     void shouldHoldForKeptOutWhoIsExcludedAndIsNotTakenIn() {
-        PeerFixture fixture = PeerFixture.online(3, 0);
-        fixture.peers[2].silent();
-        fixture.peers[2].excluded = true;
-        for (int tick = 0; tick < 200 && HostSet.contains(fixture.quorum.currentLiveset(), 2); tick++) {
-            fixture.peers[1].mirror(fixture.quorum);
-            fixture.run(1);
-        }
+        PeerFixture fixture = withHost2Excluded();
         assertEquals(0b100L, fixture.quorum.excluded());
         assertEquals(0b100L, fixture.quorum.keptOut());
 
-        fixture.peers[2].restart();
-        fixture.peers[2].heard = true;
-        fixture.peers[2].seen = true;
-        fixture.peers[2].asksToJoin(0b011, 2);
-        fixture.peers[1].online(0b011);
-        fixture.run(5);
+        letHost2AskAgain(fixture);
         assertTrue(HostSet.contains(fixture.quorum.proposedLiveset(), 2));
         assertEquals(0, fixture.quorum.keptOut());
         fixture.peers[2].proposed = 0b011;
@@ -187,20 +176,9 @@ class JoinStoriesTest {
 
     @Test
     void shouldAcceptADeferredJoinOnlyAfterAnotherMember() {
-        PeerFixture fixture = PeerFixture.online(3, 0);
-        fixture.peers[2].silent();
-        fixture.peers[2].excluded = true;
-        for (int tick = 0; tick < 200 && HostSet.contains(fixture.quorum.currentLiveset(), 2); tick++) {
-            fixture.peers[1].mirror(fixture.quorum);
-            fixture.run(1);
-        }
+        PeerFixture fixture = withHost2Excluded();
         fixture.quorum.deferJoins(true);
-        fixture.peers[2].restart();
-        fixture.peers[2].heard = true;
-        fixture.peers[2].seen = true;
-        fixture.peers[2].asksToJoin(0b011, 2);
-        fixture.peers[1].online(0b011);
-        fixture.run(5);
+        letHost2AskAgain(fixture);
         assertEquals(0b011L, fixture.quorum.proposedLiveset());
 
         fixture.peers[1].proposed = 0b111;
@@ -352,5 +330,25 @@ class JoinStoriesTest {
         fixture.peers[2].heard = true;
         fixture.run(1);
         assertEquals(0b1111L, fixture.quorum.proposedLiveset());
+    }
+
+    private static PeerFixture withHost2Excluded() {
+        PeerFixture fixture = PeerFixture.online(3, 0);
+        fixture.peers[2].silent();
+        fixture.peers[2].excluded = true;
+        for (int tick = 0; tick < 200 && HostSet.contains(fixture.quorum.currentLiveset(), 2); tick++) {
+            fixture.peers[1].mirror(fixture.quorum);
+            fixture.run(1);
+        }
+        return fixture;
+    }
+
+    private static void letHost2AskAgain(PeerFixture fixture) {
+        fixture.peers[2].restart();
+        fixture.peers[2].heard = true;
+        fixture.peers[2].seen = true;
+        fixture.peers[2].asksToJoin(0b011, 2);
+        fixture.peers[1].online(0b011);
+        fixture.run(5);
     }
 }
