@@ -4,7 +4,7 @@
 
     <groupId>dev.liveset</groupId>
     <artifactId>liveset</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
     <packaging>pom</packaging>
 
     <name>Liveset</name>
