@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.checkers.Convergence;
@@ -11,6 +12,7 @@ import dev.liveset.sim.parts.Conditions;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.stories.FinalCheck;
 import dev.liveset.sim.world.Checker;
+import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.List;
@@ -36,21 +38,39 @@ final class TestRun {
     private boolean reported;
     private boolean closed;
 
-    TestRun(PoolConfig config, Conditions settings, long seed) {
-        pool = new SimPool(config, settings, seed, true);
+    /** The number of machines in use. The others are spare. */
+    private int installed;
+
+    /** @param spares how many of the last hosts in the configuration are not in the pool yet */
+    TestRun(PoolConfig config, Conditions settings, long seed, int spares) {
+        installed = config.hostCount() - spares;
+        pool = new SimPool(config, settings, seed, true, config.allHosts() & ~HostSet.firstHosts(installed));
+        pool.hosts().subList(installed, config.hostCount()).forEach(SimHost::powerOff);
         checkers = Checkers.watch(pool);
         actions = new ActionRunner(pool, checkers, Long.MAX_VALUE);
         drop(checkers.failoverInTime()); // It does not see an application's commands and modules.
     }
 
     TestRun(Schedule random) {
-        this(random.pool(), random.settings(), random.seed());
+        this(random.pool(), random.settings(), random.seed(), 0);
         schedule = random;
         ScheduleRunner.equip(pool, random);
     }
 
     SimPool pool() {
         return pool;
+    }
+
+    int installed() {
+        return installed;
+    }
+
+    void install(int machine) {
+        installed = Math.max(installed, machine + 1);
+    }
+
+    void powerOn() {
+        pool.hosts().subList(0, installed).forEach(SimHost::powerOn);
     }
 
     void allowExtraResets() {
@@ -84,7 +104,7 @@ final class TestRun {
     }
 
     void play(List<String> lines) {
-        List<SimAction> timeline = Timeline.parseShort(lines, pool.hosts().size());
+        List<SimAction> timeline = Timeline.parseShort(lines, installed);
         long now = pool.queue().now();
         timeline.forEach(action -> pool.queue().at(now + action.atNanos(), () -> actions.run(action)));
         pass(Duration.ofNanos(

@@ -73,7 +73,7 @@ final class Night {
         isHasty = random.nextBoolean();
         migrationSeconds = 3 + random.nextInt(10);
         plan = new NightPool(hosts, random);
-        kit = TestPool.of(hosts).asShipped(seed);
+        kit = TestPool.of(hosts).withSeed(seed).asShipped();
         judge = new NightJudge(kit.world(), plan);
     }
 

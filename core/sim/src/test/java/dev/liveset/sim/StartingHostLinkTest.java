@@ -14,7 +14,7 @@ class StartingHostLinkTest {
     @ParameterizedTest
     @CsvSource({"lose-on-card 90 h3, lose-on-card 90 h2", "lose-on-link 95 h1 h3, split 010"})
     void shouldKeepTheBetterConnectedMember(String first, String second) {
-        try (TestPool pool = TestPool.of(3).asShipped(2).allowExtraResets()) {
+        try (TestPool pool = TestPool.of(3).withSeed(2).asShipped().allowExtraResets()) {
             pool.startVm("db", "h1");
             OptionalLong before = pool.member("h1").protectedIncarnation();
 

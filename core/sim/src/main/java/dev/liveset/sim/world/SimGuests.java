@@ -139,14 +139,14 @@ public final class SimGuests {
                 : null;
     }
 
-    void resume(VmId vm, SimHost host) {
+    public void resume(VmId vm, SimHost host) {
         VmInstance instance = host.hypervisor().instance(vm);
         if (!has(Kind.LOSE_VM_DISK, vm, host.index()) && paused.remove(instance) != null) {
             log(instance, "resumes");
         }
     }
 
-    void checkDisks(VmId vm, SimHost host) throws IOException {
+    public void checkDisks(VmId vm, SimHost host) throws IOException {
         if (has(Kind.LOSE_VM_DISK, vm, host.index())) {
             throw new IOException("simulated I/O error");
         }

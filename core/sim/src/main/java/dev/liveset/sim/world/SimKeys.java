@@ -22,6 +22,9 @@ public final class SimKeys {
 
     private final int[] joined;
 
+    /** The key files that a test has written itself, or null. */
+    private final PoolKeys[] stored;
+
     private boolean used;
     private boolean changing;
     private int stage;
@@ -30,6 +33,7 @@ public final class SimKeys {
         this.pool = pool;
         started = new int[hosts];
         joined = new int[hosts];
+        stored = new PoolKeys[hosts];
     }
 
     private static byte[] key(int filler) {
@@ -44,15 +48,33 @@ public final class SimKeys {
         pool.statefileSwap().format(current());
     }
 
-    /** Returns the keys that are in the file now. */
+    /** Formats the pool with a test's key, and stores that on every machine. Call this before any host starts. */
+    public void use(PoolKeys key) {
+        Arrays.fill(stored, key);
+        pool.statefileSwap().format(key);
+    }
+
+    public void store(SimHost host, PoolKeys keys) {
+        stored[host.index()] = keys;
+    }
+
+    public PoolKeys storedOn(SimHost host) {
+        return stored[host.index()] == null ? staged() : stored[host.index()];
+    }
+
+    /** Returns the keys that an operator's tool finds: those of a running machine. */
     public PoolKeys current() {
+        return storedOn(pool.hosts().stream().filter(SimHost::isUp).findFirst().orElse(pool.host(0)));
+    }
+
+    private PoolKeys staged() {
         return used ? STAGES.get(stage) : PoolKeys.none();
     }
 
     /** Reads the key file for an agent that is starting on this host. */
     PoolKeys readBy(SimHost host) {
         started[host.index()] = stage;
-        return current();
+        return storedOn(host);
     }
 
     /** Whether the key file has changed since the host last read it. */

@@ -41,6 +41,10 @@ public final class SimLog {
         vmNames.put(vm, name);
     }
 
+    public void nameVmUnlessNamed(VmId vm, String name) {
+        vmNames.putIfAbsent(vm, name);
+    }
+
     public String vmName(VmId vm) {
         return vmNames.getOrDefault(vm, vm.toString());
     }
