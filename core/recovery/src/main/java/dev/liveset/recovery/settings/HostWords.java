@@ -6,13 +6,15 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.answers.Refusal;
-import dev.liveset.recovery.VmSpec;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Names hosts in the text of a setting. */
 public final class HostWords {
+    /** Stands for an empty list of allowed hosts, because an empty set would allow any host. */
+    public static final Set<HostId> NO_HOST = Set.of(new HostId("dead".repeat(8)));
+
     private HostWords() {}
 
     /** Returns the host's name, or its id if the name is ambiguous or could not be parsed back. */
@@ -46,7 +48,7 @@ public final class HostWords {
     /** The list is empty if all of a VM's hosts were removed from the pool. */
     static Set<HostId> parseList(String names, PoolConfig pool) {
         return names.isEmpty()
-                ? VmSpec.NO_HOST
+                ? NO_HOST
                 : Stream.of(names.split(",", -1))
                         .map(name -> pool.idOf(indexOf(name.strip(), pool)))
                         .collect(Collectors.toSet());
