@@ -29,7 +29,16 @@ class ReleasedSignaturesTest {
     @Test
     void shouldKeepEveryPackageForAProgramThatRequiresTheProtocol() {
         assertEquals(
-                List.of("", ".agent", ".failover", ".fencing", ".heartbeat", ".quorum", ".recovery", ".statefile"),
+                List.of(
+                        "",
+                        ".agent",
+                        ".failover",
+                        ".fencing",
+                        ".heartbeat",
+                        ".quorum",
+                        ".quorum.roles",
+                        ".recovery",
+                        ".statefile"),
                 Library.in("core/protocol").withDependencies().stream()
                         .flatMap(library -> library.exports().stream())
                         .map(name -> name.substring("dev.liveset".length()))
@@ -46,6 +55,26 @@ class ReleasedSignaturesTest {
         assertEquals(
                 List.of(before),
                 ReleasedSignatures.missing(List.of(before, now), ReleasedSignatures.closedParts(Start.class)));
+    }
+
+    public interface Parent {
+        int kept();
+
+        default void madeAbstract() {}
+
+        static void notInherited() {}
+    }
+
+    public interface Child extends Parent {
+        @Override
+        void madeAbstract();
+    }
+
+    @Test
+    void shouldCountTheMethodsThatAnInterfaceInherits() {
+        assertEquals(
+                List.of(Child.class.getName() + ": public abstract int kept();"),
+                ReleasedSignatures.inherited(Child.class));
     }
 
     @Test

@@ -22,10 +22,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares the public and protected signatures of built classes with those of a release. A resource lists these as
  * {@code javap -protected} shows them: a line for each type, and one for each member behind the name of its type.
+ * An interface also lists the methods that it inherits from Liveset's other interfaces.
  * Further lines list a record's components and a sealed type's subtypes, because adding one breaks patterns and switches.
  */
 public final class ReleasedSignatures {
@@ -73,22 +75,51 @@ public final class ReleasedSignatures {
 
     /** What these types look like now, in lines like those of the release; a type that is gone has none. */
     private static List<String> present(Class<?> anchor, Set<String> types) throws Exception {
+        List<Class<?>> found = new ArrayList<>();
+        for (String type : types) {
+            if (anchor.getResource("/" + type.replace('.', '/') + ".class") != null) {
+                found.add(Class.forName(type, false, anchor.getClassLoader()));
+            }
+        }
+        List<String> lines = declared(found);
+        for (Class<?> type : found) {
+            lines.addAll(closedParts(type));
+            lines.addAll(inherited(type));
+        }
+        return lines;
+    }
+
+    /** Returns the lines for the methods that an interface inherits from Liveset's others, and does not declare again. */
+    public static List<String> inherited(Class<?> type) {
+        List<String> lines = new ArrayList<>();
+        for (Class<?> parent : type.isInterface() ? type.getInterfaces() : new Class<?>[0]) {
+            if (parent.getName().startsWith("dev.liveset.")) {
+                Set<String> own = declared(List.of(type)).stream()
+                        .map(ReleasedSignatures::nameAndParameters)
+                        .collect(Collectors.toSet());
+                Stream.concat(declared(List.of(parent)).stream(), inherited(parent).stream())
+                        .filter(line -> line.contains(": public abstract ") || line.contains(": public default "))
+                        .filter(line -> !own.contains(nameAndParameters(line)))
+                        .forEach(line -> lines.add(type.getName() + line.substring(line.indexOf(": "))));
+            }
+        }
+        return lines;
+    }
+
+    private static String nameAndParameters(String line) {
+        return line.replaceFirst(".* (\\w+\\(.*\\)).*", "$1");
+    }
+
+    private static List<String> declared(List<Class<?>> types) {
         Optional<ToolProvider> javap = ToolProvider.findFirst("javap");
         assumeTrue(javap.isPresent(), "this Java has no javap");
         List<String> arguments = new ArrayList<>(List.of("-protected", "-cp", System.getProperty("java.class.path")));
-        List<String> lines = new ArrayList<>();
-        for (String type : types) {
-            if (anchor.getResource("/" + type.replace('.', '/') + ".class") != null) {
-                arguments.add(type);
-                lines.addAll(closedParts(Class.forName(type, false, anchor.getClassLoader())));
-            }
-        }
+        types.forEach(type -> arguments.add(type.getName()));
         StringWriter shown = new StringWriter();
         StringWriter errors = new StringWriter();
         int status = javap.get().run(new PrintWriter(shown), new PrintWriter(errors), arguments.toArray(String[]::new));
         assertEquals(0, status, errors::toString);
-        lines.addAll(lines(shown.toString()));
-        return lines;
+        return lines(shown.toString());
     }
 
     /** Returns the line for the components of a record or the subtypes of a sealed type. Other types have none. */
