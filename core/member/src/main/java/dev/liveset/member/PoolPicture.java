@@ -23,6 +23,7 @@ import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.runtime.LivesetHost;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -399,7 +400,7 @@ final class PoolPicture {
         boolean isAwaited = claim.state() == ClaimState.UNKNOWN
                 && (claim.problem() == Claim.Problem.KEEPS_ENDING || claim.problem() == Claim.Problem.DISK_LOCKED);
         VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, claim.state());
-        if (here == VmState.MOVES && vm.record.move() == null && vm.record.isAssignedTo(host)) {
+        if (here == VmState.MOVES && !MoveStage.of(vm.record).hasPermit() && vm.record.isAssignedTo(host)) {
             // This stop leads to no other host.
             here = error(CallError.ofStart(claim.vm()), host).isPresent()
                     ? VmState.STARTS
@@ -425,11 +426,12 @@ final class PoolPicture {
     }
 
     private static VmState stateOf(VmRecord vm, ClaimState state) {
+        MoveStage stage = MoveStage.of(vm);
         return switch (state) {
             case CLAIMED -> VmState.STARTS;
             // A VM that was stopped for its move may have to wait for its start group.
-            case INCOMING -> vm.hasMoveTurned() && vm.hold().isMoving() ? VmState.STARTS : VmState.UNCLEAR;
-            case RUNNING -> vm.move() == null ? VmState.RUNS : VmState.MOVES;
+            case INCOMING -> stage == MoveStage.HANDING_OVER && vm.hold().isMoving() ? VmState.STARTS : VmState.UNCLEAR;
+            case RUNNING -> stage.hasPermit() ? VmState.MOVES : VmState.RUNS;
             case STOPPING -> vm.isToRunNow() ? VmState.MOVES : VmState.STOPS;
             default -> VmState.UNCLEAR;
         };

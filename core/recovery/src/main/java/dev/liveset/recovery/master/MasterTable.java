@@ -12,6 +12,8 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.local.OwnManifest;
+import dev.liveset.recovery.moves.MoveStage;
+import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.VmNote;
@@ -24,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * The pool table that this host edits while it is master. {@link OwnTable} writes it.
@@ -40,8 +41,6 @@ public final class MasterTable {
 
     /** More than the sum of the leaps of all masters whose tables could not be read. */
     private static final long UNKNOWN_LEAP = 1L << 40;
-
-    private static final Pattern SOURCE = Pattern.compile("([1-5]?[0-9]|6[0-3]):.*");
 
     private final RecoverySettings settings;
     private final OwnTable region;
@@ -158,7 +157,7 @@ public final class MasterTable {
     }
 
     void put(VmRecord record) {
-        if (record.move() == null && !record.hold().isMoving()) {
+        if (MoveStage.of(record) == MoveStage.NONE) {
             notes(VmNote.FROM).remove(record.vm());
         }
         Integer place = places.get(record.vm());
@@ -189,26 +188,23 @@ public final class MasterTable {
     /** Assigns the VM to the destination of its move, and records the source until the move is over. */
     void turnMove(VmRecord record) {
         put(record.withAssignment(record.move()));
-        note(VmNote.FROM, record.vm(), record.assignment().host() + idOf(record.move()));
+        note(VmNote.FROM, record.vm(), Moves.note(record.assignment().host(), record.move()));
     }
 
     /** Returns the source of the VM's move, or -1. An older release records none, and keeps outdated ones. */
     int sourceOfMove(VmRecord record) {
-        String note = notes(VmNote.FROM).getOrDefault(record.vm(), "");
-        boolean isCurrent =
-                SOURCE.matcher(note).matches() && (record.move() == null || note.endsWith(idOf(record.move())));
-        return isCurrent ? Integer.parseInt(note.substring(0, note.indexOf(':'))) : -1;
+        return Moves.source(record, notes(VmNote.FROM).getOrDefault(record.vm(), ""));
     }
 
     /** Returns the VM's home, or -1; see {@link Homes}. */
     int homeOf(VmRecord record) {
-        int host = VmNote.host(notes(VmNote.HOME).getOrDefault(record.vm(), ""));
+        int host = Moves.home(notes(VmNote.HOME).getOrDefault(record.vm(), ""));
         return host < settings.hostCount() ? host : -1;
     }
 
     /** Notes a move that has no permit yet, or cancels it if the host is -1. Plans count on its room. */
     void queueMove(VmRecord record, int host) {
-        note(VmNote.TO, record.vm(), host < 0 ? "" : host + idOf(record.assignment()));
+        note(VmNote.TO, record.vm(), host < 0 ? "" : Moves.note(host, record.assignment()));
         unsettle(record.vm());
         change();
     }
@@ -229,14 +225,8 @@ public final class MasterTable {
         if (record.move() != null) {
             return record.move().host();
         }
-        String note = notes(VmNote.TO).get(record.vm());
-        boolean isCurrent = note != null && record.assignment() != null && note.endsWith(idOf(record.assignment()));
-        int host = isCurrent ? VmNote.host(note.substring(0, note.indexOf(':'))) : -1;
+        int host = Moves.queuedDestination(record, notes(VmNote.TO).getOrDefault(record.vm(), ""));
         return host < settings.hostCount() ? host : -1;
-    }
-
-    private static String idOf(Permit move) {
-        return ":" + move.epoch() + ":" + move.sequence();
     }
 
     private void append(VmRecord record) {

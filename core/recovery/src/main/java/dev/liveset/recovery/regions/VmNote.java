@@ -2,7 +2,6 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
-import java.util.regex.Pattern;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
@@ -16,8 +15,6 @@ public enum VmNote {
     HOME(Attributes.HOME),
     /** The VM's home has room for it, but its return would break a target. */
     KEPT_AWAY(Attributes.KEPT_AWAY);
-
-    private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 
     private final String prefix;
 
@@ -53,10 +50,5 @@ public enum VmNote {
             }
         }
         return rest;
-    }
-
-    /** Returns the index of a host that a note consists of, or -1. */
-    public static int host(String text) {
-        return !text.isEmpty() && HOST.matcher(text).matches() ? Integer.parseInt(text) : -1;
     }
 }

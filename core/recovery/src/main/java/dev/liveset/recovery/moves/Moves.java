@@ -1,0 +1,78 @@
+package dev.liveset.recovery.moves;
+
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.Claim;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmRecord;
+import java.util.regex.Pattern;
+
+/**
+ * Writes and reads the master's notes on moves (FORMATS.md, "Attributes"). A stored record has them among its
+ * attributes. The master keeps them apart from its records, so each reader also takes the text of a note.
+ *
+ * <p>An older master keeps notes that it does not know, even when they are outdated. A note on a move therefore names
+ * the permit that it belongs to.
+ */
+public final class Moves {
+    private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
+
+    private Moves() {}
+
+    /** Returns the text of a note that names a host for as long as the permit is in the record. */
+    public static String note(int host, Permit permit) {
+        return host + idOf(permit);
+    }
+
+    /** Returns the destination of a command's move that waits for its turn, or -1. */
+    public static int queuedDestination(VmRecord vm) {
+        return queuedDestination(vm, vm.attributes().get(Attributes.TO));
+    }
+
+    public static int queuedDestination(VmRecord vm, String note) {
+        return vm.assignment() == null ? -1 : hostFor(vm.assignment(), note);
+    }
+
+    /** Returns the source of a move that is past {@link MoveStage#ORDERED}, or -1 if no master has noted it. */
+    public static int source(VmRecord vm) {
+        return source(vm, vm.attributes().get(Attributes.FROM));
+    }
+
+    public static int source(VmRecord vm, String note) {
+        return vm.move() == null ? hostBeforePermit(note) : hostFor(vm.move(), note);
+    }
+
+    /** Returns the host that the VM had to leave for a maintenance or a reboot, or -1. */
+    public static int home(VmRecord vm) {
+        return home(vm.attributes().get(Attributes.HOME));
+    }
+
+    public static int home(String note) {
+        return host(note);
+    }
+
+    /**
+     * Whether the master has given the VM back to the host of this claim, which is still in the migration. That host takes
+     * the new permit when its call has ended.
+     */
+    public static boolean isCalledOff(VmRecord vm, Claim claim) {
+        Permit held = claim.permit();
+        return held.epoch() > 0 && vm.isAssignedTo(held.host()) && !held.equals(vm.assignment());
+    }
+
+    private static int hostFor(Permit permit, String note) {
+        return !note.isEmpty() && note.endsWith(idOf(permit)) ? hostBeforePermit(note) : -1;
+    }
+
+    private static int hostBeforePermit(String note) {
+        int end = note.indexOf(':');
+        return end < 0 ? -1 : host(note.substring(0, end));
+    }
+
+    private static int host(String text) {
+        return !text.isEmpty() && HOST.matcher(text).matches() ? Integer.parseInt(text) : -1;
+    }
+
+    private static String idOf(Permit permit) {
+        return ":" + permit.epoch() + ":" + permit.sequence();
+    }
+}
