@@ -128,7 +128,7 @@ public enum Refusal {
             "VM %s was not restarted: the pool is below its failure target, so admission control could "
                     + "refuse to start it again. Lower the target first."),
 
-    OUTDATED_DATA(Reason.OUTDATED_DATA, "%s. Repair that, or start the VM anyway"),
+    OUTDATED_DATA(Reason.OUTDATED_DATA, "%s. Repair that" + Advice.START_ANYWAY.words()),
 
     NO_ANSWER(
             Reason.UNREACHABLE,

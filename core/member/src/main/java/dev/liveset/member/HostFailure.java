@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
+import dev.liveset.answers.Advice;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
@@ -133,7 +134,8 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
             case STATEFILE_LOST -> "Check " + host + "'s path to the storage.";
             case NETWORK_LOST -> "Check " + host + "'s network link.";
             case BOTH_LOST, FENCE_REQUESTED -> "Check " + host + "'s network link and its path to the storage.";
-            case RULE2_BROKEN -> RESTORE_STORAGE + " If the storage runs on these hosts, use the" + " majority policy.";
+            case RULE2_BROKEN ->
+                RESTORE_STORAGE + " If the storage runs on these hosts, " + Advice.USE_MAJORITY.words() + ".";
             case FAULT_HANDLING_STUCK -> "Check the network and the storage of all hosts.";
             case WATCHDOG_STARVED, TIME_JUMPED ->
                 "Check " + host + " for overload, hung storage, or a snapshot or suspend of the machine.";

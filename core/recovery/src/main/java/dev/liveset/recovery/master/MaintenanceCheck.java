@@ -2,6 +2,7 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.Words;
+import dev.liveset.answers.Advice;
 import dev.liveset.answers.Refusal;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.PlannerVm;
@@ -73,7 +74,7 @@ final class MaintenanceCheck {
             return CommandResult.refused(Refusal.BREAKS_TARGET.of(
                     breach.sentence("Without " + name) + " Bring other hosts back first, or " + remedy(breach)
                             + (staying.isEmpty()
-                                    ? " To accept that for this once, begin the maintenance anyway."
+                                    ? " To accept that for this once, " + Advice.BEGIN_ANYWAY.words() + "."
                                     : advice + " These VMs cannot move: " + names + ".")));
         } else if (!staying.isEmpty()) {
             return CommandResult.refused(Refusal.CANNOT_DRAIN.of(name, names) + advice);
