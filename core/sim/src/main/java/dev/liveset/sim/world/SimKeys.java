@@ -1,5 +1,6 @@
 package dev.liveset.sim.world;
 
+import dev.liveset.HostSet;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.MemberState;
 import java.util.Arrays;
@@ -98,10 +99,11 @@ public final class SimKeys {
     private void proceed() {
         boolean isStageDone = true;
         SimHost next = null;
+        long removed = pool.editions().removed() & ~pool.configs().hosts();
         for (SimHost host : pool.hosts()) {
             int index = host.index();
             joined[index] = host.isOnline() ? started[index] : joined[index];
-            isStageDone &= joined[index] == stage;
+            isStageDone &= joined[index] == stage || HostSet.contains(removed, index);
             next = host.isOnline() && started[index] < stage ? host : next;
         }
         if (isStageDone && stage == STAGES.size() - 1) {
