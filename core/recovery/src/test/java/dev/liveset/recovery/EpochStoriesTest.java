@@ -49,6 +49,19 @@ class EpochStoriesTest {
     }
 
     @Test
+    void shouldTakeTheCopyOfATableThatHasKeptItsAssignments() {
+        long epoch = Permit.epoch(7, 2);
+        VmRecord wanted = VM.withDesired(true);
+        Permit permit = new Permit(epoch, 1, 2, 5);
+        for (int fuller = 1; fuller <= 2; fuller++) {
+            RecoveryFixture fixture = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
+            fixture.tables.put(fuller, table(epoch, 20, wanted.withAssignment(permit)));
+            fixture.tables.put(3 - fuller, table(epoch, 20, wanted));
+            assertEquals(permit, elected(fixture).ownTable.find(ONE).assignment());
+        }
+    }
+
+    @Test
     void shouldMissNoTableOfAHostThatLostItsManifest() {
         PoolTable older = table(Permit.epoch(6, 0), 20, VM.withDesired(true));
         PoolTable newest = table(Permit.epoch(7, 1), 900, VM);

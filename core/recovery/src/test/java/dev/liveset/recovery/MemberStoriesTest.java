@@ -322,4 +322,35 @@ public class MemberStoriesTest {
         fixture.pass(1_000);
         assertTrue(fixture.recovery.durablyDisarmed());
     }
+
+    @Test
+    void shouldKeepAnEmptyHostArmedAfterAFailedWriteWhileHaIsOff() {
+        RecoveryFixture fixture = emptyAndDisarmingWhileHaIsOff(true);
+
+        fixture.pass(595_000);
+        assertFalse(fixture.recovery.durablyDisarmed(), "it would start VMs, and the late write says that it is armed");
+        fixture.pass(20_000);
+        assertTrue(fixture.recovery.durablyDisarmed());
+    }
+
+    @Test
+    void shouldDisarmAnEmptyHostAtOnceIfItLeavesOrNoWriteHasFailed() {
+        RecoveryFixture leaving = emptyAndDisarmingWhileHaIsOff(true);
+        leaving.view.online = false;
+        leaving.view.leaves = true;
+        leaving.pass(1_000);
+
+        assertTrue(leaving.recovery.durablyDisarmed());
+        assertTrue(emptyAndDisarmingWhileHaIsOff(false).recovery.durablyDisarmed());
+    }
+
+    private static RecoveryFixture emptyAndDisarmingWhileHaIsOff(boolean hasFailedWrite) {
+        RecoveryFixture fixture = RecoveryFixture.online(1, 2, RecoveryRules.ALL);
+        fixture.writesFail = hasFailedWrite;
+        fixture.follow(0, new PoolTable(EPOCH, 1, false, 1, List.of(), List.of(), true));
+        fixture.writesFail = false;
+        fixture.view.watchdogTimeoutMillis = 0;
+        fixture.pass(2_000);
+        return fixture;
+    }
 }
