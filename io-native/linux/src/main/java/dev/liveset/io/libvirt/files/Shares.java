@@ -13,23 +13,45 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 /**
  * Finds out whether the network file system behind a path answers, before a loop that serves all VMs touches that path. A
- * call to a dead {@code hard} mount cannot be interrupted, so the process has at most one in progress for each mount.
+ * call to a dead {@code hard} mount cannot be interrupted, so the process has at most one in progress for each mount, or for each name below an automounter.
  */
 public final class Shares {
     private static final long PATIENCE_NANOS = 5_000_000_000L;
     private static final int MOST_LINKS = 40;
-    private static final Pattern REMOTE =
-            Pattern.compile("nfs4?|cifs|smb3|ceph|fuse(\\..*)?|gfs2|ocfs2|gpfs|lustre|beegfs|acfs|afs|9p|virtiofs");
-    private static final ExecutorService THREADS = DaemonThreads.growing("libvirt-share-probe");
-    private static final Map<MountTable.Entry, Probe> PROBES = new ConcurrentHashMap<>();
+    private static final Pattern REMOTE = Pattern.compile(
+            "nfs4?|cifs|smb3|ceph|fuse(\\..*)?|gfs2|ocfs2|gpfs|lustre|beegfs|acfs|afs|9p|virtiofs|autofs");
 
-    private record Probe(Future<Long> answer, long untilNanos) {}
+    /** These ask their server for the size. CephFS asks a different server, and GFS2 answers from memory. */
+    private static final Pattern SIZE_SUFFICES = Pattern.compile("nfs4?|cifs|smb3");
+
+    private static final ExecutorService THREADS = DaemonThreads.growing("libvirt-share-probe");
+    private static final Map<Question, Probe> PROBES = new ConcurrentHashMap<>();
+
+    /** @param directory the mount point or, below an automounter, the name whose lookup may begin a mount */
+    record Question(MountTable.Entry mount, Path directory) {
+        /** Makes calls that no client answers from its cache, and returns when they do. */
+        void put() {
+            var unused = directory.toFile().getTotalSpace();
+            if (!SIZE_SUFFICES.matcher(mount.type()).matches()) {
+                var unusedToo = Files.exists(directory.resolve(
+                        ".liveset-probe-" + ThreadLocalRandom.current().nextLong()));
+            }
+        }
+    }
+
+    /** Receives each question that must be answered before a path is touched. */
+    interface Asker {
+        void ask(Question question) throws HangException;
+    }
+
+    private record Probe(Future<?> answer, long untilNanos) {}
 
     /** Thrown instead of touching a share that does not answer. */
     public static final class HangException extends IOException {
@@ -53,9 +75,13 @@ public final class Shares {
 
     /** Waits a few seconds for a share that has just stopped answering, and throws at once from then on. */
     public static void requireAnswers(Collection<Path> paths) throws HangException {
-        Map<Path, MountTable.Entry> unasked = mounted();
+        requireAnswers(paths, mounted(), Shares::ask);
+    }
+
+    static void requireAnswers(Collection<Path> paths, Map<Path, MountTable.Entry> unasked, Asker asker)
+            throws HangException {
         for (Path path : paths) {
-            walk(path.toAbsolutePath(), unasked, MOST_LINKS);
+            walk(path.toAbsolutePath(), unasked, asker, MOST_LINKS);
         }
     }
 
@@ -68,16 +94,24 @@ public final class Shares {
     }
 
     /** Follows links by itself, because the kernel would follow one onto a share that has not been asked. */
-    private static void walk(Path path, Map<Path, MountTable.Entry> unasked, int links) throws HangException {
+    private static void walk(Path path, Map<Path, MountTable.Entry> unasked, Asker asker, int links)
+            throws HangException {
         Path reached = path.getRoot();
         for (int at = 0; at < path.getNameCount(); at++) {
             reached = reached.resolve(path.getName(at)).normalize();
-            if (unasked.containsKey(reached)) {
-                ask(unasked.remove(reached));
+            MountTable.Entry mount = unasked.get(reached);
+            if (mount != null && !mount.type().equals("autofs")) {
+                asker.ask(new Question(unasked.remove(reached), reached));
+            } else if (mount != null) {
+                // Each name below an automounter can be another share. One that is mounted is asked in its turn.
+                Path next = at + 1 < path.getNameCount() ? reached.resolve(path.getName(at + 1)) : reached;
+                if (next.equals(reached) || !unasked.containsKey(next)) {
+                    asker.ask(new Question(mount, next));
+                }
             }
             if (!unasked.isEmpty() && links > 0 && Files.isSymbolicLink(reached)) {
                 Path rest = at + 1 < path.getNameCount() ? path.subpath(at + 1, path.getNameCount()) : Path.of("");
-                walk(target(reached).resolve(rest), unasked, links - 1);
+                walk(target(reached).resolve(rest), unasked, asker, links - 1);
                 return;
             }
         }
@@ -91,22 +125,19 @@ public final class Shares {
         }
     }
 
-    /** Asks for the size, which no client answers from its cache. */
-    private static void ask(MountTable.Entry mount) throws HangException {
+    private static void ask(Question question) throws HangException {
         PROBES.values().removeIf(probe -> probe.answer.isDone());
         Probe probe = PROBES.computeIfAbsent(
-                mount,
-                any -> new Probe(
-                        THREADS.submit(mount.point().toFile()::getTotalSpace), System.nanoTime() + PATIENCE_NANOS));
+                question, any -> new Probe(THREADS.submit(question::put), System.nanoTime() + PATIENCE_NANOS));
         try {
             probe.answer.get(probe.untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             // An error is an answer too.
         } catch (TimeoutException e) {
-            throw new HangException(mount.point());
+            throw new HangException(question.mount.point());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new HangException(mount.point());
+            throw new HangException(question.mount.point());
         }
     }
 }
