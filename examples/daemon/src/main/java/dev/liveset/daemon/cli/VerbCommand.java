@@ -69,7 +69,7 @@ public final class VerbCommand implements Callable<Integer> {
         OptionSpec.Builder option =
                 flag == Flag.VERBOSE ? OptionSpec.builder("-v", flag.option()) : OptionSpec.builder(flag.option());
         option = flag == Flag.ID ? option.type(String.class).paramLabel("UUID") : option.type(boolean.class);
-        spec.addOption(option.description(flag.help()).build());
+        spec.addOption(option.description(flag.help(verb)).build());
     }
 
     /** All {@code ha} commands share one parser, because the name of a setting is a command too. */

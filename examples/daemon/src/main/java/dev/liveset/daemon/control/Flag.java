@@ -10,9 +10,7 @@ public enum Flag {
     APPLY(
             "--apply",
             "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
-    ANYWAY(
-            "--anyway",
-            "This once, start a VM whose data may be outdated, or service a host although the pool then misses its target."),
+    ANYWAY("--anyway", "This once, go ahead although the pool then misses its failure target."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
     EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
     FOR_REBOOT(
@@ -39,7 +37,13 @@ public enum Flag {
         return word;
     }
 
-    public String help() {
+    /** Returns what the flag does for this command. */
+    public String help(Verb verb) {
+        if (this == ANYWAY && verb == Verb.VM_START) {
+            return "This once, start a VM whose data may be outdated.";
+        } else if (this == WAIT && verb == Verb.HOST_ON) {
+            return "Wait until the host is online, and its VMs are back.";
+        }
         return help;
     }
 }
