@@ -85,7 +85,7 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
     public String withoutTime() {
         return host
                 + switch (code) {
-                    case HOST_REMOVED -> " stopped responding: it lost power, crashed or hung.";
+                    case HOST_REMOVED -> " stopped responding on both the network and the statefile.";
                     case HOST_RESTARTED -> " went down and rebooted.";
                     case HOST_POWERED_OFF -> " stopped responding and is powered off.";
                     case NO_LAST_WORDS -> " came back after a power failure, a crash or a watchdog reset.";
@@ -145,6 +145,8 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
             case OPERATOR, LEFT -> "Start Liveset on " + host + ".";
             case START_REFUSED -> "For the reason, check the status on " + host + ".";
             case HOST_RESTARTED, NO_LAST_WORDS -> "Check the previous boot's log on " + host + ".";
+            case HOST_REMOVED ->
+                "Check " + host + "'s power, console and cables. It rejoins by itself once it has booted.";
             default -> "Check " + host + "'s power and console. It rejoins by itself once it has booted.";
         };
     }

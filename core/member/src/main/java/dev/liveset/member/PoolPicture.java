@@ -50,6 +50,9 @@ final class PoolPicture {
 
     private final Optional<String> outageWarning;
 
+    /** The hosts whose sections say that their watchdogs run. */
+    private final long watchdogs;
+
     private final Lazy<List<Vm>> vms = new Lazy<>(this::placeVms);
     private final Lazy<PlannerPool> planned = new Lazy<>(this::describeForPlanner);
     private final Lazy<Integer> tolerated = new Lazy<>(this::findTolerated);
@@ -61,7 +64,7 @@ final class PoolPicture {
      * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
      */
     PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
-        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty());
+        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty(), HostSet.EMPTY);
     }
 
     private PoolPicture(
@@ -70,7 +73,9 @@ final class PoolPicture {
             List<Manifest> manifests,
             List<HostReport> reports,
             long reset,
-            Optional<String> outageWarning) {
+            Optional<String> outageWarning,
+            long watchdogs) {
+        this.watchdogs = watchdogs;
         this.reset = reset;
         this.outageWarning = outageWarning;
         this.pool = pool;
@@ -93,7 +98,16 @@ final class PoolPicture {
                 found = HostSet.with(found, host);
             }
         }
-        return new PoolPicture(pool, status, manifests, reports, found, agent.outageWarning());
+        return new PoolPicture(pool, status, manifests, reports, found, agent.outageWarning(), watchdogs);
+    }
+
+    PoolPicture withRunningWatchdogs(long hosts) {
+        return new PoolPicture(pool, status, manifests, reports, reset, outageWarning, hosts);
+    }
+
+    /** Whether a member's watchdog can fire, even if its manifest no longer lets the others rely on that. */
+    boolean hasRunningWatchdog(int host) {
+        return isIn(host) && HostSet.contains(watchdogs, host);
     }
 
     Optional<String> outageWarning() {

@@ -19,6 +19,13 @@ final class VmCounts {
         return counts;
     }
 
+    /** Returns how many of the VMs that count as waiting do so only because of planned work. */
+    static long planned(PoolView view, PlannedWork work) {
+        return view.vms().stream()
+                .filter(vm -> view.knowsVmStates() && word(vm).equals("waits") && work.explains(vm))
+                .count();
+    }
+
     private static String word(VmView vm) {
         return switch (vm.state()) {
             case RUNNING, MIGRATING, STOPPING -> "runs";

@@ -143,7 +143,7 @@ class StatusFormatterTest {
         String text = text();
         assertTrue(
                 text.contains(
-                        "! h3 stopped responding: it lost power, crashed or hung. It may still be running db. (Since "
+                        "! h3 stopped responding on both the network and the statefile. It may still be running db. (Since "
                                 + TimeText.at(now - 7 * MINUTE)),
                 text);
         assertFalse(text.contains("was silent"), text);

@@ -64,7 +64,8 @@ public final class StatusFormatter {
     }
 
     private void report(Problem problem, boolean verbose, StringBuilder text) {
-        text.append("! ").append(PlainText.of(ProblemText.headline(problem)));
+        text.append(problem.isPlanned() ? "! Planned work: " : "! ")
+                .append(PlainText.of(ProblemText.headline(problem)));
         text.append("\n  " + PlainText.of(ProblemText.toDo(problem, view)) + "\n");
         if (verbose && !problem.detail().isEmpty()) {
             text.append("  Detail: ").append(PlainText.of(problem.detail())).append('\n');
@@ -99,14 +100,22 @@ public final class StatusFormatter {
             return "Liveset-only mode: other software runs the VMs. "
                     + (view.haEnabled()
                             ? "To see which hosts are fenced: liveset fate"
-                            : "HA is off, so no host is fenced. To turn it on: liveset ha on");
+                            : "HA is off, so no host is fenced. To turn it on: liveset ha on" + watchdogs());
         } else if (!view.haEnabled()) {
-            return HA_OFF;
+            return HA_OFF + watchdogs();
         }
         boolean isKnown = view.vms().stream().anyMatch(VmView::shouldRun) && tolerated() != null;
         return "HA is on."
                 + (isKnown ? " The pool can tolerate " + TextTable.count(tolerated(), "host failure") + "." : "")
                 + exceptions().map(text -> "\n" + PlainText.of(text)).orElse("");
+    }
+
+    /** Whoever has turned HA off for work on a switch or the storage waits until no host is armed. */
+    private String watchdogs() {
+        List<String> armed = names(host -> host.isLive() && host.armed().orElse(false));
+        List<String> unknown = names(host -> host.isLive() && host.armed().isEmpty());
+        return (armed.isEmpty() ? "" : "\nStill armed, so an outage can reset them: " + TextTable.few(armed) + ".")
+                + (unknown.isEmpty() ? "" : "\nMay still be armed: " + TextTable.few(unknown) + ".");
     }
 
     /** Names the running, protected VMs that a promise of at least one failure leaves out. */
@@ -233,6 +242,8 @@ public final class StatusFormatter {
         Map<String, Object> one = new LinkedHashMap<>();
         one.put("code", problem.alertName());
         one.put("problem", problem.code().name());
+        one.put("alert", problem.isAlert());
+        one.put("planned", problem.isPlanned());
         one.put("since_ms", problem.since().map(Instant::toEpochMilli).orElse(null));
         one.put("what", problem.message());
         one.put("to_do", ProblemText.toDo(problem, view));

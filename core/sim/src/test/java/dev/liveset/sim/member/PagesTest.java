@@ -1,0 +1,191 @@
+package dev.liveset.sim.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Problem;
+import dev.liveset.member.Problem.Code;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Planned work that goes as ordered pages nobody, and everything else does. */
+@Tag("slow")
+class PagesTest extends ShippedPool {
+    private List<Code> planned() {
+        return view().problems().stream()
+                .filter(Problem::isPlanned)
+                .map(Problem::code)
+                .toList();
+    }
+
+    private void beginHalfFull() {
+        begin(3);
+        for (int number = 0; number < 6; number++) {
+            start("vm" + number, 16, "h" + (1 + number % 3));
+        }
+    }
+
+    private void maintain(String host) {
+        done(operations().beginMaintenanceAnyway(id(host)));
+        done(operations().awaitMaintenance(id(host)));
+    }
+
+    private void bringBack(String host) {
+        done(operations().endMaintenance(id(host)));
+        done(operations().awaitReturn(id(host)));
+    }
+
+    @Test
+    void shouldListWhatAMaintenanceLeavesUnprotectedAndPageOnlyAfterAnHour() {
+        begin(2);
+        start("db", 4, "h2");
+        maintain("h2");
+        pass(59 * 60);
+        assertEquals(List.of(), pages());
+        assertTrue(planned().contains(Code.OVERCOMMITTED), view().problems()::toString);
+        assertEquals(1, gauge("liveset_planned_hosts_out"));
+        assertEquals(1, gauge("liveset_planned_shortfall"));
+
+        pass(90);
+        assertEquals(List.of(Code.HOST_OVERDUE, Code.OVERCOMMITTED), pages());
+        assertEquals(0, gauge("liveset_planned_hosts_out"));
+        assertEquals(0, gauge("liveset_planned_shortfall"));
+
+        bringBack("h2");
+        pass(20);
+        assertEquals(List.of(), pool.journal().openProblems());
+    }
+
+    @Test
+    void shouldPageAtOnceForAMissedTargetThatSomeoneHasChosen() {
+        beginHalfFull();
+        done(operations().tolerate(1));
+        maintain("h3");
+        pass(20);
+
+        assertEquals(List.of(Code.OVERCOMMITTED), pages());
+        assertEquals(0, gauge("liveset_planned_shortfall"));
+    }
+
+    @Test
+    void shouldPageForAShortfallThatWouldOutlastTheMaintenance() {
+        begin(3);
+        maintain("h3");
+        start("a", 40, "h1", "hosts=h1,h2");
+        pass(20);
+        assertEquals(List.of(), pages());
+
+        start("b", 40, "h2", "hosts=h1,h2");
+        pass(20);
+        assertEquals(List.of(Code.OVERCOMMITTED), pages());
+    }
+
+    @Test
+    void shouldPageAtOnceForAFailureDuringAMaintenance() {
+        begin(4);
+        start("db", 4, "h3");
+        maintain("h4");
+        pool.play("power-off h3");
+        pass(50);
+
+        assertTrue(pages().contains(Code.HOST_FAILED), pages()::toString);
+        assertEquals(1, gauge("liveset_planned_hosts_out"));
+    }
+
+    @Test
+    void shouldPageForAHostThatDiesWhileItIsEmptiedUntilThatIsConfirmed() {
+        begin(3);
+        start("db", 4, "h3");
+        pool.play("migration-time 60000");
+        done(operations().beginMaintenance(id("h3")));
+        pass(5);
+        pool.play("power-off h3");
+        pass(60);
+        assertTrue(pages().contains(Code.HOST_FAILED), pages()::toString);
+
+        done(operations().confirmOff(id("h3")));
+        pass(20);
+        assertEquals(List.of(), pool.journal().openProblems());
+    }
+
+    @Test
+    void shouldPageNobodyForASuspensionOrAReboot() {
+        beginHalfFull();
+        pool.await(pool.member("h3").suspend());
+        pass(120);
+        assertTrue(planned().contains(Code.HOST_SUSPENDED), view().problems()::toString);
+        assertEquals(2, gauge("liveset_planned_vms_waiting"));
+        pool.play("power-on h3");
+        pass(30);
+        pool.play("switch-off h2");
+        pass(180);
+        pool.play("power-on h2");
+        pass(90);
+
+        assertEquals(List.of(), pages());
+    }
+
+    @Test
+    void shouldPageNobodyWhileStartGroupsTakeTheirTurnsAfterPoolOn() {
+        begin(2);
+        start("db", 4, "h1", "delay=90s");
+        start("app", 4, "h2", "order=1");
+        done(operations().poolOff());
+        pass(20);
+        var on = operations().poolOn();
+        pass(70);
+        assertEquals(List.of(Code.VM_WAITING), planned());
+        assertTrue(view().problems().get(0).message().contains("db have a start delay"), view().problems()::toString);
+        assertEquals(1, gauge("liveset_planned_vms_waiting"));
+
+        done(on);
+        pass(40);
+        assertTrue(pool.hostOf(vms.get("app")).isPresent());
+        assertEquals(List.of(), pages());
+    }
+
+    @Test
+    void shouldPageForAStartThatFailsAfterPoolOn() {
+        begin(2);
+        start("db", 4, "h1");
+        done(operations().poolOff());
+        pass(10);
+        pool.play("refuse-vm 1 h1 for 100", "refuse-vm 1 h2 for 100");
+        var unused = operations().poolOn();
+        pass(45);
+
+        assertEquals(List.of(Code.VM_START_FAILING), pages());
+    }
+
+    @Test
+    void shouldWaitForTheRebootOfAPinnedVmsHostButNotForEver() {
+        begin(2);
+        start("gpu", 4, "h2", "hosts=h2");
+        pool.play("switch-off h2");
+        pass(10 * 60);
+        assertFalse(pool.hostOf(vms.get("gpu")).isPresent());
+        assertEquals(List.of(), pages());
+
+        pool.run(Duration.ofMinutes(8));
+        assertEquals(List.of(Code.VM_NEEDS_ABSENT_HOST), pages());
+    }
+
+    @Test
+    void shouldNotTakeAnAlertBackWhenPlannedWorkBegins() {
+        beginHalfFull();
+        pool.play("power-off h3");
+        pass(60);
+        assertTrue(pages().contains(Code.OVERCOMMITTED), pages()::toString);
+        done(operations().beginMaintenanceAnyway(id("h3")));
+        pass(30);
+
+        List<Code> ended = alerts(JournalEvent.Type.PROBLEM_ENDED).stream()
+                .map(Problem::code)
+                .toList();
+        assertTrue(ended.contains(Code.HOST_FAILED) && !ended.contains(Code.OVERCOMMITTED), ended::toString);
+    }
+}

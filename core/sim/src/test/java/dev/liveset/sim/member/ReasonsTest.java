@@ -1,0 +1,194 @@
+package dev.liveset.sim.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.member.HostView;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Problem;
+import dev.liveset.member.Problem.Code;
+import dev.liveset.member.VmView;
+import dev.liveset.sim.TestHost;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A stated reason has evidence, and gives way to a better one. */
+@Tag("slow")
+class ReasonsTest extends ShippedPool {
+    private Problem why(String vm) {
+        return view().vm(vms.get(vm)).flatMap(VmView::whyNotRunning).orElseThrow();
+    }
+
+    private List<Problem> listed(Code code) {
+        return view().problems().stream()
+                .filter(problem -> problem.code() == code)
+                .toList();
+    }
+
+    @Test
+    void shouldNeverBlameOneHostsPathForAnOutageOfTheWholeStorage() {
+        begin(3);
+        start("db", 4, "h2");
+        for (int round = 0; round < 5; round++) {
+            pass(41);
+            pool.play("fail-all-storage for 60");
+            pass(35);
+            String master = view().master().orElseThrow().name();
+            assertEquals(
+                    List.of(Code.POOL_LOST_STATEFILE),
+                    pool.member(master).journal().openProblems().stream()
+                            .filter(problem -> problem.alertName().equals("HA_STATEFILE_LOST"))
+                            .map(Problem::code)
+                            .toList());
+            pass(25);
+        }
+
+        List<Problem> early = alerts(JournalEvent.Type.PROBLEM_RAISED).stream()
+                .filter(problem -> problem.code() == Code.HOST_LOST_STATEFILE)
+                .toList();
+        assertFalse(early.isEmpty(), "no alert came before the hosts had agreed");
+        early.forEach(problem -> assertTrue(problem.message().contains("not known yet"), problem::toString));
+    }
+
+    @Test
+    void shouldBlameOneHostsPathOnceTheOthersAreKnownToHaveTheStatefile() {
+        begin(3).start().allowExtraResets();
+        pass(30);
+        pool.play("fail-storage h1 for 20");
+        pass(18);
+
+        Problem lost = listed(Code.HOST_LOST_STATEFILE).get(0);
+        assertTrue(lost.advice().startsWith("It still works on h2, h3, so check h1's path"), lost::toString);
+    }
+
+    @Test
+    void shouldReplaceTheAlertOfAVmWhoseReasonChangesWithoutCallingItResolved() {
+        begin(2);
+        start("db", 40, "h2");
+        start("other", 40, "h1");
+        pool.play("power-off h2");
+        pass(60);
+        pool.play("lock-vm-disk 1 for 200");
+        done(operations().stop(vms.get("other")).done());
+        pass(40);
+
+        List<Problem> raised = alerts(JournalEvent.Type.PROBLEM_RAISED).stream()
+                .filter(problem -> problem.subject().equals("db"))
+                .toList();
+        assertEquals(
+                List.of(Code.VM_NO_ROOM, Code.VM_DISK_LOCKED),
+                raised.stream().map(Problem::code).toList());
+        assertEquals(raised.get(0).since(), raised.get(1).since());
+        assertTrue(alerts(JournalEvent.Type.PROBLEM_ENDED).stream()
+                .noneMatch(problem -> problem.vm().isPresent()));
+        assertTrue(why("db").advice().contains("NFS"), why("db")::toString);
+    }
+
+    @Test
+    void shouldQuoteTheHypervisorOnALockAndBlameNoDeadHostIfNoneHasFailed() {
+        begin(2);
+        UUID vm = add("db", 4);
+        pool.play("lock-vm-disk 1 for 30");
+        var started = operations().start(vm).done();
+        pass(20);
+
+        Problem why = why("db");
+        assertEquals(Code.VM_DISK_LOCKED, why.code());
+        assertTrue(why.message().endsWith("Its hypervisor says: a disk is locked: simulated lease."), why::toString);
+        String said = why + " " + pool.journal().history(vm);
+        assertFalse(said.contains("NFS") || said.contains("fail"), said);
+
+        done(started);
+        pass(5);
+        assertEquals(List.of(), view().problems());
+    }
+
+    @Test
+    void shouldNotSayThatAVmWhichNeverRanWasShutDown() {
+        begin(2);
+        UUID vm = add("db", 4);
+        pass(5);
+        assertEquals(
+                "VM db is stopped: it has not been told to start.", why("db").message());
+
+        done(operations().start(vm).done());
+        pass(5);
+        done(operations().stop(vm).done());
+        assertTrue(why("db").message().contains("shut down"), why("db")::toString);
+    }
+
+    @Test
+    void shouldNotAdviseBringingHostsBackWhileAllAreOnline() {
+        begin(2);
+        start("a", 40, "h1");
+        start("b", 40, "h2");
+        pass(5);
+        assertTrue(listed(Code.OVERCOMMITTED).get(0).advice().startsWith("Add a host, free some memory"));
+
+        pool.play("power-off h2");
+        pass(40);
+        assertTrue(listed(Code.OVERCOMMITTED).get(0).advice().startsWith("Bring h2 back"));
+    }
+
+    @Test
+    void shouldJudgeThePlaceOfAMigratingVmOnlyWhenItHasArrived() {
+        begin(2);
+        start("dns1", 4, "h1", "group=1");
+        start("dns2", 4, "h2", "group=1");
+        pool.play("migration-time 30000");
+        done(operations().beginMaintenance(id("h2")));
+        for (int look = 0; look < 25; look++) {
+            pass(1);
+            assertEquals(List.of(), listed(Code.VM_MISPLACED));
+        }
+
+        pass(20);
+        assertTrue(listed(Code.VM_MISPLACED).get(0).message().endsWith("share h1."));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldMentionKeysAfterLateStorageOnlyDuringAKeyChange(int keys) {
+        begin(2);
+        byte[] key = new byte[32];
+        if (keys > 0) {
+            pool.withKey(keys == 1 ? PoolKeys.of(key) : PoolKeys.of(key, new byte[16]));
+        }
+        start("db", 4, "h1");
+        pool.play("power-off-together all for 30", "fail-all-storage for 90");
+        pass(200);
+
+        assertEquals(
+                keys == 2,
+                pool.journal().history().stream()
+                        .anyMatch(event -> event.message().contains(" key")));
+    }
+
+    @Test
+    void shouldShowNoHostAsUnarmedWhileItsWatchdogRuns() {
+        begin(3);
+        start("db", 4, "h2");
+        for (int round = 0; round < 4; round++) {
+            pool.run(Duration.ofMillis(15_000 + 70 * round));
+            done(operations().enableHa(false));
+            for (int look = 0; look < 60; look++) {
+                for (HostView host : view().hosts()) {
+                    assertTrue(
+                            host.armed().orElse(true) || !pool.host(host.id()).isArmed(), host::toString);
+                }
+                pool.run(Duration.ofMillis(100));
+            }
+            assertTrue(view().hosts().stream().noneMatch(host -> host.armed().orElse(true)));
+            assertTrue(pool.hosts().stream().noneMatch(TestHost::isArmed));
+            assertEquals(0, gauge("liveset_armed"));
+            done(operations().enableHa(true));
+        }
+    }
+}
