@@ -28,6 +28,7 @@ class RecipesIT extends OperatorStory {
         return Stream.of(section.split("\n\n", -1))
                 .filter(block -> block.startsWith("    "))
                 .map(block -> block.strip()
+                        .replace("\\\n", "")
                         .replace("\n", " &&")
                         .replace("/srv/nfs2", directory + "/second")
                         .replace("/srv/nfs", pair.images().toString())
@@ -41,7 +42,8 @@ class RecipesIT extends OperatorStory {
         stop("db1");
         pair.type("h1", "mkdir backup && cp -a images/db1 backup");
         List<String> backedUp = WitnessGuest.lines(log("db1"));
-        start("db1", "h2");
+        start("db1", "h1");
+        snapshot("db1");
 
         pair.type("h1", String.join(" && ", recipe("Restore a VM from a backup")));
 
@@ -61,18 +63,62 @@ class RecipesIT extends OperatorStory {
     void shouldMoveDisksToOtherStorage() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/virt-xml")), "needs virtinst");
         pair.addShare("second");
-        List<String> ways = recipe("Move a VM's disks to other storage");
-        for (int way = 0; way < ways.size(); way++) {
-            String vm = "moved" + way;
-            protect(vm);
-            pair.type("h1", ways.get(way).replace("db1", vm));
-            assertCountsOn(vm);
-            pair.type("h1", "rm -r images/" + vm);
-            stop(vm);
-            start(vm, "h2");
-            stop(vm);
+        for (String host : LibvirtPair.NAMES) {
+            pair.type(host, "virsh pool-define-as images dir --target " + pair.images() + " && virsh pool-start images");
         }
-        assertEquals(2, ways.size());
+        List<String> blocks = recipe("Move a VM's disks to other storage");
+        assertEquals(3, blocks.size());
+        String merging = blocks.get(1).replaceFirst("mv [^&]*", blocks.get(2) + " ");
+        for (String kind : List.of("plain", "overlay", "volume")) {
+            List<String> ways = List.of(blocks.get(0), kind.equals("overlay") ? merging : blocks.get(1));
+            for (String way : ways) {
+                String vm = kind + ways.indexOf(way);
+                protect(vm, kind);
+                pair.type("h1", (kind.equals("volume") ? way.replace("db1/disk", "db1") : way).replace("db1", vm));
+                assertCountsOn(vm);
+                pair.type("h1", "rm -r images/" + vm + "*");
+                stop(vm);
+                start(vm, "h2");
+                stop(vm);
+            }
+        }
+    }
+
+    private void protect(String vm, String kind) throws Exception {
+        define("h1", vm, "");
+        if (kind.equals("volume")) {
+            pair.type(
+                    "h1",
+                    ("mv images/%1$s/disk.qcow2 images/%1$s.qcow2 && virsh pool-refresh images && virt-xml %1$s --edit"
+                                    + " --disk type=volume,source.file=,source.pool=images,source.volume=%1$s.qcow2")
+                            .formatted(vm));
+        }
+        pair.type("h1", "liveset vm protect " + vm);
+        start(vm, "h1");
+        if (kind.equals("overlay")) {
+            snapshot(vm);
+        }
+    }
+
+    private void snapshot(String vm) throws Exception {
+        pair.type("h1", "virsh snapshot-create-as " + vm + " snap --disk-only");
+        await("the overlay is mirrored", () -> Files.readString(shared(vm, ".xml")).contains("disk.snap"));
+        assertCountsOn(vm);
+    }
+
+    @Test
+    void shouldMergeTheOverlayOfAnInterruptedBackup() throws Exception {
+        protect("saved");
+        snapshot("saved");
+        order("--wait vm migrate saved h2");
+
+        pair.type("h2", recipe("Merge the overlay of an interrupted backup").get(0).replace("db1", "saved"));
+
+        await("the base is mirrored", () -> !Files.readString(shared("saved", ".xml")).contains("disk.snap"));
+        pair.type("h2", "rm images/saved/disk.snap");
+        stop("saved");
+        start("saved", "h1");
+        stop("saved");
     }
 
     @Test
