@@ -58,7 +58,7 @@ final class Commands {
                             new Entry(
                                     "pool",
                                     PoolSwitchCommand.class,
-                                    "Create or join a pool, or switch all its VMs off or on."),
+                                    "Create, join or update a pool, or switch its VMs off or on."),
                             new Entry("doctor", DoctorCommand.class, "Check that every host is ready for a failover."),
                             new Entry("alert", "Test the delivery of alerts."),
                             new Entry("install", InstallCommand.class, "Install Liveset without the Debian package."))),

@@ -1,25 +1,41 @@
 package dev.liveset.tools.lab;
 
+import static dev.liveset.tools.lab.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three real daemons go through the loop of OPERATING.md, with a pinned VM, a VM with a TPM and a running backup. */
+/** Three real daemons go through {@code pool update}, with VMs that are paused, pinned, backed up, or have a TPM. */
 @Tag("release")
 class PatchNightIT extends OperatorStory {
-    /** Takes the place of ssh. It passes each command to the test, and gets the exit code back. */
-    private static final String RELAY = "ssh() { echo \"$*\"; read -r code; return $code; }\n";
+    /** Stands in for ssh. It leaves the script in a file for the machine's {@link #SERVER}. */
+    private static final String REACH = """
+            [ -e $1.up ] || exit 255
+            printf '%s\\n' "$2" >$1.new; mv $1.new $1.script
+            until [ -e $1.code ]; do [ -e $1.up ] || exit 255; sleep 0.2; done
+            cat $1.out; code=$(cat $1.code); rm $1.code; exit $code
+            """;
+
+    private static final String SERVER = """
+            rm -f $1.script $1.code; touch $1.up
+            while sleep 0.2; do
+                if [ -e $1.script ]; then mv $1.script $1.run; sh $1.run >$1.out 2>&1; echo $? >$1.end; mv $1.end $1.code; fi
+            done
+            """;
+
+    private static final String UPDATE = "liveset pool update --reach 'sh reach {host}' --reboot-by 'rm {host}.up'"
+            + " --run 'hostname >>updated; [ $(hostname) != h3 ] || [ -e failed ] || ! touch failed'";
+
+    private final List<String> rebooted = new ArrayList<>();
 
     @Override
     List<String> hosts() {
@@ -29,77 +45,134 @@ class PatchNightIT extends OperatorStory {
     @Test
     @Timeout(900)
     void shouldEndAsItBegan() throws Exception {
-        pair.type("h1", "liveset ha return-vms yes");
-        protect("db");
-        protect("pinned");
-        order("vm set pinned hosts=h1 maintenance=stop shutdown-timeout=1s");
-        define("h1", "sealed", "<tpm><backend type='emulator' version='2.0' persistent_state='yes'/></tpm>");
-        Path key = Files.createFile(Files.createDirectories(pair.tpms()
-                        .resolve(pair.type("h1", "virsh domuuid sealed").strip() + "/tpm2"))
-                .resolve("key"));
-        pair.type("h1", "liveset vm protect sealed shutdown-timeout=1s");
-        start("sealed", "h1");
-        follow("h1", doctor("h1", "cannot migrate"));
-        assertEquals("", doctor("h1", "cannot migrate"));
-        order("vm set db maintenance=restart");
-        Files.writeString(
-                directory.resolve("backup.xml"),
-                "<domainbackup mode='pull'><server transport='unix' socket='/run/backup.sock'/></domainbackup>");
-        pair.type("h1", "virsh backup-begin db backup.xml");
-        // The backup ends only when the maintenance has met it.
-        pair.type(
-                "h1",
-                "(until liveset why db | grep -q busy; do sleep 2; done; virsh domjobabort db) >/dev/null 2>&1 &");
+        Path key = placeTheVms();
+        int countOfPaused = WitnessGuest.lines(log("paused")).size();
+        Files.writeString(directory.resolve("reach"), REACH);
+        Files.writeString(directory.resolve("server"), SERVER);
+        for (String host : hosts()) {
+            serve(host);
+        }
 
-        assertEquals(hosts(), runTheLoop());
+        begin(UPDATE);
+        rebootUntil(() -> said().contains("h2 (1 of 3): maintenance")
+                && !pair.type("h2", "virsh list --name").contains("paused"));
+        assertHas(pair.type("h2", "virsh domjobinfo db"), "Backup");
+        pair.type("h2", "virsh domjobabort db");
+        rebootUntil(() -> said().contains("To resume: "));
+        assertHas(said(), "Stopped at h3, which is in maintenance, and has not been rebooted.");
+        assertEquals(List.of("h2"), rebooted);
 
+        begin(said().split("To resume: ", 2)[1].strip().replace(" --config h1.conf", ""));
+        rebootUntil(() -> rebooted.contains("h1"));
+
+        assertEquals(List.of("h2", "h3", "h1"), rebooted);
+        assertEquals(List.of("h2", "h3", "h3", "h1"), Files.readAllLines(directory.resolve("updated")));
+        pair.awaitWhole();
         for (String vm : List.of("db", "pinned", "sealed")) {
             assertCountsOn(vm);
         }
-        assertHas(pair.type("h1", "virsh list --name | grep -v sealed | sort | xargs"), "db pinned");
+        assertEquals("db paused\n", pair.type("h2", "virsh list --name | grep -x 'db\\|paused' | sort | xargs"));
+        assertHas(pair.type("h1", "virsh list --name"), "pinned");
         assertTrue(Files.exists(key));
-        String history = order("--all why db");
-        assertHas(history, "a backup");
+        assertHas(order("--all why sealed"), "was shut down on h3 and restarted on");
+        assertHas(pair.type("h2", "virsh domstate paused"), "paused");
+        assertEquals(countOfPaused, WitnessGuest.lines(log("paused")).size());
+        pair.type("h2", "virsh resume paused");
+        for (String vm : List.of("db", "paused")) {
+            assertMigratedThereAndBack(vm);
+        }
+    }
+
+    /** Returns a file among the TPM's state. */
+    private Path placeTheVms() throws Exception {
+        pair.type("h1", "liveset ha return-vms yes");
+        protect("pinned");
+        order("vm set pinned hosts=h1 maintenance=stop shutdown-timeout=1s");
+        for (String vm : List.of("db", "paused")) {
+            define("h2", vm, "");
+            pair.type("h2", "liveset vm protect " + vm + " maintenance=restart");
+            start(vm, "h2");
+        }
+        define("h3", "sealed", "<tpm><backend type='emulator' version='2.0' persistent_state='yes'/></tpm>");
+        Path key = Files.createFile(Files.createDirectories(pair.tpms()
+                        .resolve(pair.type("h3", "virsh domuuid sealed").strip() + "/tpm2"))
+                .resolve("key"));
+        pair.type("h3", "liveset vm protect sealed shutdown-timeout=1s");
+        start("sealed", "h3");
+        Files.writeString(
+                directory.resolve("backup.xml"),
+                "<domainbackup mode='pull'><server transport='unix' socket='/run/backup.sock'/></domainbackup>");
+        pair.type("h2", "virsh suspend paused && virsh backup-begin db backup.xml");
+        follow("h3", doctor("h3", "cannot migrate"));
+        assertEquals("", doctor("h3", "cannot migrate"));
+        return key;
+    }
+
+    private void assertMigratedThereAndBack(String vm) throws Exception {
+        assertCountsOn(vm);
+        assertEquals(
+                1,
+                WitnessGuest.lines(log(vm)).stream()
+                        .map(line -> line.substring(0, 8))
+                        .distinct()
+                        .count(),
+                vm + " has booted once");
+        String history = order("--all why " + vm);
         assertEquals(
                 2,
                 history.lines().filter(line -> line.contains("migrated from")).count(),
                 history);
         assertFalse(history.contains("went down") || history.contains("restarted on"), history);
-        assertHas(order("--all why sealed"), "was shut down on h1 and restarted on");
-
-        assertHas(pair.type("h1", "liveset host maintenance --anyway h3"), "host on h3");
-        assertHas(pair.type("h2", "liveset host on --wait h3"), "h3 is online");
     }
 
-    /** Returns the hosts that the loop has rebooted. */
-    private List<String> runTheLoop() throws Exception {
-        String guide = Files.readString(Path.of("../core/docs/operate/OPERATING.md"));
-        int begin = guide.indexOf("    for host in alpha beta gamma");
-        String loop = guide.substring(begin, guide.indexOf("\n\n", begin)).replace("alpha beta gamma", "h1 h2 h3");
-        Process shell = new ProcessBuilder("bash", "-c", RELAY + loop).start();
-        List<String> rebooted = new ArrayList<>();
-        try (BufferedReader commands = shell.inputReader(StandardCharsets.UTF_8);
-                Writer codes = shell.outputWriter(StandardCharsets.UTF_8)) {
-            for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-                String[] words = line.split(" ", 2);
-                String code = "0";
-                if (words[1].contains("systemctl reboot")) {
-                    pair.powerOff(words[0]);
-                    pair.powerOn(words[0]);
-                    pair.startDaemon(words[0]);
-                    rebooted.add(words[0]);
-                } else if (words[1].startsWith("liveset ")) {
-                    pair.type(words[0], words[1]);
-                } else if (!words[1].startsWith("apt-get ")) {
-                    code = pair.type(words[0], "(" + words[1] + ") >/dev/null 2>&1; echo $?")
-                            .strip();
+    private void serve(String host) throws Exception {
+        pair.type(host, "sh server " + host + " >/dev/null 2>&1 &");
+        await(host + " accepts logins", () -> Files.exists(directory.resolve(host + ".up")));
+    }
+
+    private void begin(String update) throws Exception {
+        System.out.println(update);
+        pair.type("h1", ": >update.log; " + update + " >update.log 2>&1 &");
+    }
+
+    private String said() throws Exception {
+        return Files.readString(directory.resolve("update.log"));
+    }
+
+    /** Meanwhile, gives a new boot to each machine that has begun a reboot. */
+    private void rebootUntil(Callable<Boolean> condition) throws Exception {
+        try {
+            await("the update has come that far", () -> {
+                for (String host : hosts()) {
+                    if (!Files.exists(directory.resolve(host + ".up"))) {
+                        pair.powerOff(host);
+                        pair.powerOn(host);
+                        pair.startDaemon(host);
+                        serve(host);
+                        rebooted.add(host);
+                    }
                 }
-                codes.write(code + "\n");
-                codes.flush();
-            }
+                return condition.call();
+            });
         } finally {
-            shell.destroyForcibly();
+            System.out.println(said());
         }
-        return rebooted;
+    }
+
+    @Test
+    void shouldWaitForABlockJobThatTheDefinitionDoesNotShow() throws Exception {
+        define("h1", "pulling", "");
+        pair.type("h1", "qemu-io -c 'write -P 7 8M 16M' " + disk("pulling") + " && liveset vm protect pulling");
+        start("pulling", "h1");
+        pair.type(
+                "h1",
+                "virsh snapshot-create-as pulling --disk-only --no-metadata"
+                        + " && virsh blockpull pulling vda --bandwidth 20000 --bytes");
+
+        assertHas(pair.ask("h1", "--wait vm migrate pulling h2").text(), "a block job is running");
+
+        pair.type("h1", "virsh blockjob pulling vda --abort");
+        order("--wait vm migrate pulling h2");
+        stop("pulling");
     }
 }

@@ -64,7 +64,8 @@ class RecipesIT extends OperatorStory {
         assumeTrue(Files.exists(Path.of("/usr/bin/virt-xml")), "needs virtinst");
         pair.addShare("second");
         for (String host : LibvirtPair.NAMES) {
-            pair.type(host, "virsh pool-define-as images dir --target " + pair.images() + " && virsh pool-start images");
+            pair.type(
+                    host, "virsh pool-define-as images dir --target " + pair.images() + " && virsh pool-start images");
         }
         List<String> blocks = recipe("Move a VM's disks to other storage");
         assertEquals(3, blocks.size());
@@ -102,7 +103,9 @@ class RecipesIT extends OperatorStory {
 
     private void snapshot(String vm) throws Exception {
         pair.type("h1", "virsh snapshot-create-as " + vm + " snap --disk-only");
-        await("the overlay is mirrored", () -> Files.readString(shared(vm, ".xml")).contains("disk.snap"));
+        await(
+                "the overlay is mirrored",
+                () -> Files.readString(shared(vm, ".xml")).contains("disk.snap"));
         assertCountsOn(vm);
     }
 
@@ -112,9 +115,13 @@ class RecipesIT extends OperatorStory {
         snapshot("saved");
         order("--wait vm migrate saved h2");
 
-        pair.type("h2", recipe("Merge the overlay of an interrupted backup").get(0).replace("db1", "saved"));
+        pair.type(
+                "h2",
+                recipe("Merge the overlay of an interrupted backup").get(0).replace("db1", "saved"));
 
-        await("the base is mirrored", () -> !Files.readString(shared("saved", ".xml")).contains("disk.snap"));
+        await(
+                "the base is mirrored",
+                () -> !Files.readString(shared("saved", ".xml")).contains("disk.snap"));
         pair.type("h2", "rm images/saved/disk.snap");
         stop("saved");
         start("saved", "h1");

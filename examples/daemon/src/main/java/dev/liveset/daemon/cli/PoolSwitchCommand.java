@@ -19,14 +19,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "pool",
         description = {
-            "Creates or joins a pool. Also shuts down all VMs before the machines are switched off, or starts them again.",
+            "Creates, joins or updates a pool. Also shuts down all VMs before the machines are switched off, or starts them again.",
             "  liveset pool off    shut them down, the last start group first",
             "  liveset pool on     start the VMs that were running before",
             "Both work on any host. The VMs also start automatically when the pool comes back after all"
                     + " machines were down."
         },
         mixinStandardHelpOptions = true,
-        subcommands = {PoolCreateCommand.class, PoolJoinCommand.class, PoolTokenCommand.class, PoolKeyCommand.class})
+        subcommands = {
+            PoolCreateCommand.class,
+            PoolJoinCommand.class,
+            PoolTokenCommand.class,
+            PoolKeyCommand.class,
+            PoolUpdateCommand.class
+        })
 public final class PoolSwitchCommand implements Callable<Integer> {
     /** The exit code that tells a calling host that no VM waits here. */
     private static final int NONE_WAITS = 3;
@@ -51,7 +57,8 @@ public final class PoolSwitchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (position == null) {
-            throw new ParameterException(spec.commandLine(), "Missing subcommand: create, join, token, off or on.");
+            throw new ParameterException(
+                    spec.commandLine(), "Missing subcommand: create, join, token, change-key, update, off or on.");
         }
         if (position == Position.OFF) {
             return host.ask("pool", "off");

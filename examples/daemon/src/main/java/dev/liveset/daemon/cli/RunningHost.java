@@ -230,6 +230,11 @@ public final class RunningHost {
         return json ? command.commandLine().getErr() : command.commandLine().getOut();
     }
 
+    void tell(String line) {
+        progress().println(line);
+        progress().flush();
+    }
+
     Path config() {
         return config;
     }

@@ -1,0 +1,224 @@
+package dev.liveset.examples.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.Reply;
+import dev.liveset.examples.CliPool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pool update}, typed on alpha, with three real daemons and stand-ins for ssh and the reboot. */
+@Tag("slow")
+@Timeout(400)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PoolUpdateIT {
+    private static final String POOL = """
+            pool       = Night
+            generation = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b79
+            statefile  = statefile
+            vms        = 4
+            timings    = balanced
+            host.alpha = 00000000-0000-4000-8000-00000000000a 127.0.0.1:%1$d
+            host.beta  = 00000000-0000-4000-8000-00000000000b 127.0.0.2:%1$d
+            host.gamma = 00000000-0000-4000-8000-00000000000c 127.0.0.3:%1$d
+            """;
+
+    private static final String BOOT = """
+            #!/bin/sh
+            mkdir -p $1.run
+            setsid liveset host --config pool.conf --name $1 --state-dir $1 >>$1.log 2>&1 </dev/null &
+            echo $! >$1.pid; touch $1.up
+            """;
+
+    /** Runs a script on a machine that has its own {@code /run}. */
+    private static final String ON = """
+            #!/bin/sh
+            exec unshare --mount sh -c 'mount -n --bind $0.run /run && exec "$@"' "$@"
+            """;
+
+    /** Stands in for ssh. A signal to the group in the file {@code session} breaks the connection. */
+    private static final String REACH = """
+            #!/bin/sh
+            [ -e $1.up ] || { echo "No route to $1" >&2; exit 255; }
+            setsid -w on $1 sh -c "echo \\$\\$ >session; $2"
+            code=$?; [ $code -le 128 ] || code=255; exit $code
+            """;
+
+    /** Like a real reboot, it returns before the machine goes down. */
+    private static final String POWER_CYCLE = """
+            #!/bin/sh
+            [ ! -e $1.stuck ] || exit 1
+            echo reboot $1 >>done
+            setsid sh -c 'sleep 1; rm $0.up; kill -9 $(cat $0.pid); rm -f $0.run/*; sleep 1; boot $0' $1 >/dev/null 2>&1 &
+            """;
+
+    private static final String UPDATE = "liveset pool update --state-dir alpha --reach 'reach {host}' ";
+    private static final String REBOOTS = "--reboot-by 'power-cycle {host}' ";
+    private static final String NOTED = "--run 'echo $LIVESET_HOST >>done' ";
+
+    /** Lasts until the test lets it end. */
+    private static final String SLOW =
+            "echo begin >>done; until [ -e go ]; do echo working; sleep 0.2; done; echo end >>done' ";
+
+    private Path directory;
+    private CliPool shell;
+
+    @BeforeAll
+    void startThePool(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        shell = new CliPool(directory, List.of("bash", "-c"));
+        assumeTrue(shell.type("unshare --mount true").code() == 0, "needs root");
+        shell.program("boot", BOOT);
+        shell.program("on", ON);
+        shell.program("reach", REACH);
+        shell.program("power-cycle", POWER_CYCLE);
+        Files.writeString(directory.resolve("pool.conf"), POOL.formatted(CliPool.freePort()));
+        shell.done("liveset format --pool pool.conf && boot alpha && boot beta && boot gamma");
+        shell.await(
+                "liveset status --state-dir alpha", text -> text.matches("(?s).*3 of 3 hosts online, master [abg].*"));
+        order("ha on");
+        order("ha return-vms yes");
+        order("vm add web 64MiB");
+        order("--wait vm start web beta");
+        order("vm add pinned 64MiB hosts=alpha maintenance=stop");
+        order("--wait vm start pinned alpha");
+    }
+
+    @BeforeEach
+    void forgetTheLastUpdate() throws Exception {
+        shell.done("rm -f go; : >done");
+    }
+
+    @AfterAll
+    void endTheHosts() throws Exception {
+        shell.end();
+    }
+
+    @Test
+    void shouldStopAtAFailedCommandResumeThereAndEndWithTheLocalHost() throws Exception {
+        long starts = startsOf("pinned");
+        String said = fails(
+                UPDATE + REBOOTS
+                        + "--run 'echo $LIVESET_HOST >>done; [ $LIVESET_HOST != gamma ] || [ -e go ] || { echo \"no ${host}disk\"; exit 255; }'");
+        assertHas(
+                said, "no disk", "The exit code is 255.", "gamma, which is in maintenance, and has not been rebooted.");
+        assertDone("beta", "reboot beta", "gamma");
+        assertHas(fails(UPDATE + REBOOTS + NOTED), "in maintenance, perhaps on purpose: gamma", "gamma beta alpha");
+
+        shell.done("touch go; : >done");
+        assertHas(succeeds(resumption(said)), "alpha is rebooting");
+
+        shell.await("ls alpha.run", String::isEmpty);
+        shell.await("liveset vm list --state-dir alpha", text -> text.matches("(?s).*pinned +running +alpha.*"));
+        assertDone("gamma", "reboot gamma", "alpha", "reboot alpha");
+        assertEquals(starts + 1, startsOf("pinned"), "it has waited for its host's boot");
+        assertFalse(Files.exists(directory.resolve("alpha/on")));
+        order("--wait host on alpha");
+    }
+
+    @Test
+    void shouldTouchNoHostIfOneCannotBeReachedOrEmptied() throws Exception {
+        shell.done("rm gamma.up");
+        String said = fails(UPDATE + REBOOTS + NOTED);
+        shell.done("touch gamma.up");
+        assertHas(said, "No route to gamma", "No host was touched.", "cannot be reached as root: gamma.");
+
+        assertHas(fails(UPDATE + NOTED), "--reboot-by");
+        assertHas(fails(UPDATE + REBOOTS + NOTED + "delta"), "There is no host 'delta'");
+        assertHas(succeeds(UPDATE + REBOOTS + NOTED + "--dry-run"), "The update can begin.");
+        assertDone();
+    }
+
+    @Test
+    void shouldLetTheCommandFinishAfterABrokenConnection() throws Exception {
+        String said = fails(UPDATE + "--no-reboot gamma --run '[ -e go ] || kill -HUP -$(cat session); " + SLOW);
+        assertHas(said, "was lost", "gamma, which is in maintenance. The command may still be running");
+
+        shell.done(on(resumption(said)) + " >resumed 2>&1 &");
+        shell.await("cat resumed", text -> text.contains("An earlier update is still running here."));
+        shell.done("touch go");
+
+        shell.await("cat resumed", text -> text.contains("The update is done on gamma."));
+        assertDone("begin", "end", "begin", "end");
+    }
+
+    @Test
+    void shouldSayHowToResumeAfterCtrlCAndAFailedRebootOfTheLocalHost() throws Exception {
+        shell.done("setsid env --default-signal on alpha " + UPDATE + REBOOTS + "alpha --run '" + SLOW
+                + ">stopped 2>&1 & echo $! >group");
+        shell.await("cat stopped", text -> text.contains("working"));
+        shell.done("kill -INT -$(cat group)");
+        String said = shell.await("cat stopped", text -> text.contains("To resume: "));
+        assertHas(said, "alpha, which is in maintenance. The command may still be running");
+
+        shell.done("touch go alpha.stuck");
+        said = fails(resumption(said));
+        shell.done("rm alpha.stuck");
+        assertHas(said, "has failed on alpha", "the reboot is not confirmed");
+        assertDone("begin", "end", "begin", "end");
+        assertFalse(Files.exists(directory.resolve("alpha/on")));
+
+        assertHas(succeeds(lineAfter("To bring it back as it is: ", said)), "alpha is online");
+    }
+
+    private static String on(String command) {
+        return "on alpha " + command;
+    }
+
+    private String fails(String command) throws Exception {
+        return exits(1, command);
+    }
+
+    private String succeeds(String command) throws Exception {
+        return exits(0, command);
+    }
+
+    private String exits(int code, String command) throws Exception {
+        CliPool.Answer answer = shell.type(on(command));
+        System.out.println(answer.text());
+        assertEquals(code, answer.code(), answer::text);
+        return answer.text();
+    }
+
+    private static String resumption(String said) {
+        return lineAfter("To resume: ", said);
+    }
+
+    private static String lineAfter(String start, String said) {
+        assertHas(said, start);
+        return said.split(start, 2)[1].lines().findFirst().orElseThrow();
+    }
+
+    private String order(String words) {
+        Reply reply = ControlClient.ask(directory.resolve("alpha"), List.of(words.split(" ", -1)));
+        assertEquals(0, reply.code(), reply::text);
+        return reply.text();
+    }
+
+    private long startsOf(String vm) throws Exception {
+        return Files.readAllLines(directory.resolve("alpha.log")).stream()
+                .filter(line -> line.endsWith(" " + vm + " started"))
+                .count();
+    }
+
+    private void assertDone(String... steps) throws Exception {
+        assertEquals(List.of(steps), Files.readAllLines(directory.resolve("done")));
+    }
+
+    private static void assertHas(String text, String... parts) {
+        List.of(parts).forEach(part -> assertTrue(text.contains(part), () -> part + " is not in:\n" + text));
+    }
+}
