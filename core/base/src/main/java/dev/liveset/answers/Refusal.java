@@ -133,6 +133,7 @@ public enum Refusal {
     NO_ANSWER(
             Reason.UNREACHABLE,
             "The host does not answer (%s). Check that Liveset runs there, and that this user may use its socket."),
+    OTHER_POOL(Reason.UNREACHABLE, "No host of the pool '%s' answers, and one belongs to %s"),
     ANSWER_LOST(Reason.UNREACHABLE, "The host has not answered (%s). Check the pool before you repeat the command."),
     REPORTS_ENDED(Reason.UNREACHABLE, "The command remains in effect, but the host has stopped reporting on it.");
 

@@ -13,17 +13,29 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** A client's way to one host. It gives each request a deadline, whatever the transport does. Thread-safe. */
+/**
+ * A client's way to one host. It gives each request a deadline, whatever the transport does, and takes no reply from
+ * another pool. Thread-safe.
+ */
 final class Channel {
     static final Duration LIMIT = Duration.ofSeconds(20);
 
+    /** For a request that waits for news, with a small reply. */
+    static final Duration WAIT_LIMIT = Requests.WAIT.plusSeconds(2);
+
+    static final int MAX_WAITING = 20_000;
+
+    private static final String PROBE = Requests.call(Line.of("host id"));
     private static final int MAX_UNDER_WAY = 128;
     private static final String CLOSED = "The client is closed.";
 
@@ -32,24 +44,71 @@ final class Channel {
         String exchange(String request) throws Exception;
     }
 
-    private final Wire transport;
+    /** The host belongs to another pool than the client's. */
+    private static final class OtherPool extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        OtherPool(PoolIdentity ours, PoolIdentity theirs) {
+            super(Refusal.OTHER_POOL.of(
+                    ours.name(),
+                    ours.name().equals(theirs.name())
+                            ? "another pool of that name. If the statefile was formatted again, create a new client."
+                            : "the pool '" + theirs.name() + "'. Check the client's hosts."));
+        }
+    }
+
+    private final String name;
+
+    /** The client's pool, which the first reply of any of its hosts may settle. */
+    private final AtomicReference<PoolIdentity> pool;
+
+    private final ClientThreads threads;
+    private final OpenResults results;
+
+    /** A request that must go to this host has this thread, so that the host's silence holds up no other. */
+    private final ThreadPoolExecutor followUps = DaemonThreads.pool("liveset-client-follow-ups", 1, MAX_WAITING);
+
+    private volatile Wire transport;
 
     /** Runs the transport for the callers, which must get on if it ignores an interrupt. */
     private final ThreadPoolExecutor wire = DaemonThreads.growing("liveset-client-transport");
 
     private final Semaphore freeWires = new Semaphore(MAX_UNDER_WAY);
     private final Set<FutureTask<?>> underWay = ConcurrentHashMap.newKeySet();
-    private volatile boolean isClosed;
     private volatile ConnectionState state = ConnectionState.UNTRIED;
+    private volatile boolean isInPool;
+    private volatile boolean isOlder;
 
-    Channel(Wire transport) {
-        this.transport = transport;
+    /** The id of an older host whose view has been checked, until a request fails. */
+    private volatile String checkedHost = "";
+
+    /** The other pool that was last warned of. */
+    private volatile PoolIdentity warnedOf = PoolIdentity.UNKNOWN;
+
+    Channel(String name, AtomicReference<PoolIdentity> pool, ClientThreads threads) {
+        this.name = name;
+        this.pool = pool;
+        this.threads = threads;
+        results = new OpenResults(this, threads);
+    }
+
+    /** An inventory may return a new transport for the same host each time. */
+    void use(Wire newest) {
+        transport = newest;
+    }
+
+    OpenResults results() {
+        return results;
+    }
+
+    Executor followUps() {
+        return followUps;
     }
 
     /** Blocks until the reply has come, or the deadline has passed. */
     String exchange(String request, long deadlineNanos) throws IOException {
-        if (isClosed || System.nanoTime() - deadlineNanos >= 0 || !freeWires.tryAcquire()) {
-            throw new SocketClient.NotSent(isClosed ? CLOSED : "earlier requests hang", null);
+        if (isClosed() || System.nanoTime() - deadlineNanos >= 0 || !freeWires.tryAcquire()) {
+            throw new SocketClient.NotSent(isClosed() ? CLOSED : "earlier requests hang", null);
         }
         FutureTask<String> reply = new FutureTask<>(() -> transport.exchange(request));
         underWay.add(reply);
@@ -58,7 +117,7 @@ final class Channel {
             freeWires.release();
         });
         try {
-            String text = reply.get(isClosed ? 0 : deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            String text = reply.get(isClosed() ? 0 : deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             state = ConnectionState.CONNECTED;
             return text;
         } catch (ExecutionException e) {
@@ -69,7 +128,7 @@ final class Channel {
                     : new IOException(e.getCause().toString(), e.getCause());
         } catch (TimeoutException | CancellationException e) {
             state = ConnectionState.UNREACHABLE;
-            throw new IOException(isClosed ? CLOSED : "no reply in time", e);
+            throw new IOException(isClosed() ? CLOSED : "no reply in time", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
@@ -80,21 +139,97 @@ final class Channel {
     }
 
     <T> T ask(String request, Function<List<Line>, T> reader, long deadlineNanos) throws IOException {
-        String reply = exchange(request, deadlineNanos);
+        return ask(request, reader, any -> true, deadlineNanos);
+    }
+
+    /** @param settlesPool whether a client that has no pool yet takes that of this reply */
+    private <T> T ask(
+            String request, Function<List<Line>, T> reader, Predicate<List<Line>> settlesPool, long deadlineNanos)
+            throws IOException {
         try {
-            return reader.apply(Replies.parse(reply));
+            List<Line> lines = Replies.parse(exchange(pool.get().addTo(request), deadlineNanos));
+            requireOurPool(lines, settlesPool.test(lines));
+            isOlder = !PoolIdentity.ends(lines);
+            return reader.apply(PoolIdentity.ends(lines) ? lines.subList(0, lines.size() - 1) : lines);
         } catch (IOException e) {
-            state = ConnectionState.UNREACHABLE;
-            throw e;
+            throw failed(e);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            state = ConnectionState.UNREACHABLE;
-            throw new IOException("the reply is malformed: " + e.getMessage(), e);
+            throw failed(new IOException("the reply is malformed: " + e.getMessage(), e));
         }
+    }
+
+    /** Another process may answer the next request. */
+    private IOException failed(IOException e) {
+        state = ConnectionState.UNREACHABLE;
+        isOlder = false;
+        checkedHost = "";
+        return e;
+    }
+
+    private void requireOurPool(List<Line> reply, boolean settlesPool) throws IOException {
+        PoolIdentity theirs = PoolIdentity.inReply(reply);
+        PoolIdentity ours = settlesPool ? pool.updateAndGet(known -> known.completedBy(theirs)) : pool.get();
+        if (ours.contradicts(theirs)) {
+            OtherPool failure = new OtherPool(ours, theirs);
+            if (!theirs.equals(warnedOf)) {
+                warnedOf = theirs;
+                threads.log()
+                        .warn(
+                                "The client of the pool '{}' (generation {}) does not use its host {}, which belongs to the pool"
+                                        + " '{}' (generation {}). Remove that host from the client's list.",
+                                ours.name(),
+                                ours.generation().isEmpty() ? "unknown" : ours.generation(),
+                                name,
+                                theirs.name(),
+                                theirs.generation().isEmpty() ? "unknown" : theirs.generation());
+            }
+            throw PoolIdentity.isRefusal(reply) ? new SocketClient.NotSent(failure.getMessage(), failure) : failure;
+        }
+    }
+
+    /** Returns whether the host is in the liveset. Throws if it is silent, or belongs to another pool. */
+    boolean probe(long deadlineNanos) throws IOException {
+        Line hello = ask(PROBE, lines -> lines.get(0), lines -> !lines.get(0).flag("out"), deadlineNanos);
+        if (isOlder && !hello.text("id").equals(checkedHost)) {
+            checkNameInView(!hello.flag("out"), deadlineNanos);
+            isOlder = true;
+            checkedHost = hello.text("id");
+        }
+        isInPool = !hello.flag("out");
+        return isInPool;
+    }
+
+    /** An older host names its pool only in a view. One whose view is slow or too large must still serve. */
+    private void checkNameInView(boolean settlesPool, long deadlineNanos) throws IOException {
+        try {
+            var unused = ask(Requests.VIEW, lines -> lines, any -> settlesPool, deadlineNanos);
+        } catch (IOException | LivesetException e) {
+            if (e instanceof OtherPool other) {
+                throw other;
+            }
+            state = ConnectionState.CONNECTED;
+        }
+    }
+
+    /** Returns what the last {@link #probe} has found. */
+    boolean isInPool() {
+        return isInPool;
+    }
+
+    /** Returns whether the last reply came from a release before 0.7.0. */
+    boolean isOlder() {
+        return isOlder;
+    }
+
+    static boolean isOtherPool(Throwable failure) {
+        return failure != null && (failure instanceof OtherPool || isOtherPool(failure.getCause()));
     }
 
     static LivesetException silent(IOException e) {
         return new LivesetException(
-                LivesetException.Code.INVALID_LOCALHOST_STATE, Refusal.NO_ANSWER.of(e.getMessage()), e);
+                LivesetException.Code.INVALID_LOCALHOST_STATE,
+                isOtherPool(e) ? e.getMessage() : Refusal.NO_ANSWER.of(e.getMessage()),
+                e);
     }
 
     static long deadline(Duration limit) {
@@ -106,16 +241,16 @@ final class Channel {
     }
 
     ConnectionState state() {
-        return isClosed ? ConnectionState.CLOSED : state;
+        return isClosed() ? ConnectionState.CLOSED : state;
     }
 
     boolean isClosed() {
-        return isClosed;
+        return threads.hasEnded();
     }
 
     void close() {
-        isClosed = true;
         underWay.forEach(reply -> reply.cancel(true));
         wire.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+        followUps.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
     }
 }

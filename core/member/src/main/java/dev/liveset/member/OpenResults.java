@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -27,7 +27,7 @@ final class OpenResults {
     }
 
     private final Channel channel;
-    private final ThreadPoolExecutor threads;
+    private final Executor threads;
     private final Map<String, Open<?>> open = new ConcurrentHashMap<>();
 
     /** The tickets whose results may be there. */
@@ -36,7 +36,7 @@ final class OpenResults {
     private Line cursor = Line.parse(Requests.FINISHED);
     private boolean isWatching;
 
-    OpenResults(Channel channel, ThreadPoolExecutor threads) {
+    OpenResults(Channel channel, Executor threads) {
         this.channel = channel;
         this.threads = threads;
     }

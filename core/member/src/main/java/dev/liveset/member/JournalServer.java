@@ -1,0 +1,114 @@
+package dev.liveset.member;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.liveset.member.control.Line;
+import dev.liveset.member.journal.JournalBatch;
+import dev.liveset.member.journal.JournalCursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Answers the requests for a member's journal (FORMATS.md, "Client requests"). */
+final class JournalServer {
+    private final Supplier<Journal> journal;
+    private final Semaphore waits;
+
+    /** @param waits has a permit for each request that may still wait */
+    JournalServer(Supplier<Journal> journal, Semaphore waits) {
+        this.journal = journal;
+        this.waits = waits;
+    }
+
+    static boolean takes(Line request) {
+        return request.kind().startsWith("journal ");
+    }
+
+    CompletableFuture<List<Line>> answer(Line request) {
+        Journal.Source source = journal.get().source();
+        return switch (request.kind()) {
+            case "journal position" ->
+                completedFuture(List.of(
+                        Line.of("journal").with("position", source.position()).build()));
+            case "journal cursor" -> completedFuture(List.of(JournalText.of(source.cursor())));
+            case "journal since" -> since(source, JournalCursor.parse(request.text("cursor")), request.flag("wait"));
+            case "journal after" ->
+                after(request.number("position", 0), request.flag("wait"))
+                        .thenApply(events -> page(events, last -> Long.toString(last.position())));
+            case "journal history" -> {
+                List<JournalEvent> events =
+                        request.has("about") ? source.history(request.id("about")) : source.history();
+                yield completedFuture(request.has("from") ? pageFrom(request, events) : ValueText.ofEvents(events));
+            }
+            case "journal problems" ->
+                completedFuture(
+                        request.has("from")
+                                ? pageFrom(request, source.raisedProblems())
+                                : source.openProblems().stream()
+                                        .map(problem -> ValueText.of("problem", problem))
+                                        .toList());
+            case "journal verdicts" -> completedFuture(ValueText.ofVerdicts(source.verdicts(request.id("host"))));
+            default -> throw Requests.unknownRequest();
+        };
+    }
+
+    /** Returns all events after the position. */
+    CompletableFuture<List<JournalEvent>> after(long position, boolean isWaiting) {
+        Journal all = journal.get();
+        // A gap that does not advance the position comes with the next event, or a listener would get it without end.
+        BooleanSupplier hasNews = () -> all.after(position).stream().anyMatch(event -> event.position() > position);
+        if (!isWaiting || hasNews.getAsBoolean()) {
+            return completedFuture(all.after(position));
+        }
+        return await(hasNews).thenApply(has -> has ? all.after(position) : List.of());
+    }
+
+    private CompletableFuture<List<Line>> since(Journal.Source source, JournalCursor cursor, boolean isWaiting) {
+        cursor.requirePoolOf(source.cursor());
+        BooleanSupplier hasNews = () -> cursor.lacksPartOf(source.cursor());
+        return (isWaiting && !hasNews.getAsBoolean() ? await(hasNews) : completedFuture(true))
+                .thenCompose(any -> source.since(cursor, false))
+                .thenApply(JournalText::of);
+    }
+
+    private CompletableFuture<Boolean> await(BooleanSupplier hasNews) {
+        return waits.tryAcquire()
+                ? JournalNews.await(journal.get().source(), hasNews).whenComplete((has, failure) -> waits.release())
+                : completedFuture(false);
+    }
+
+    /** A page continues after an event and not after a number of them, because the list changes between the requests. */
+    private static List<Line> pageFrom(Line request, List<JournalEvent> events) {
+        long[] from = request.text("from").isEmpty() ? new long[0] : numbers(request.text("from"));
+        return page(
+                events.stream()
+                        .filter(event -> Arrays.compare(key(event), from) > 0)
+                        .sorted(Comparator.comparing(JournalServer::key, Arrays::compare))
+                        .toList(),
+                last -> last.entry.stamp() + " " + last.entry.author() + " " + last.position());
+    }
+
+    private static long[] numbers(String text) {
+        return Arrays.stream(text.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    }
+
+    /** Sorts like the history, in which the events of release 0.2.0 differ only in their positions. */
+    private static long[] key(JournalEvent event) {
+        return new long[] {event.entry.stamp(), event.entry.author(), event.position()};
+    }
+
+    private static List<Line> page(List<JournalEvent> events, Function<JournalEvent, String> continuation) {
+        List<JournalEvent> first = JournalBatch.firstPage(events, event -> event.entry);
+        List<Line> lines = new ArrayList<>(ValueText.ofEvents(first));
+        if (first.size() < events.size()) {
+            lines.add(JournalText.more(continuation.apply(first.get(first.size() - 1))));
+        }
+        return lines;
+    }
+}

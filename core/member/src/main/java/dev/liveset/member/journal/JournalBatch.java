@@ -1,0 +1,109 @@
+package dev.liveset.member.journal;
+
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.journal.JournalLog.Positioned;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * The next events for a reader with a cursor. They depend only on the log's entries and the cursor, and not on the order
+ * in which a host has learned of them, so the reader can change hosts at any time. Pure.
+ *
+ * @param events may be empty although the cursor has advanced, past repetitions
+ */
+public record JournalBatch(List<Positioned> events, JournalCursor next) {
+    /** The order of the history, in which causes come before their effects. */
+    public static final Comparator<JournalEntry> ORDER =
+            Comparator.comparingLong(JournalEntry::stamp).thenComparingInt(JournalEntry::author);
+
+    /** Leaves room for the other records of a reply, which has at most 128 KiB. */
+    private static final int MAX_EVENT_BYTES = 120 << 10;
+
+    /** What a reply adds to the line of each entry, apart from escapes. */
+    private static final int RECORD_BYTES = 48;
+
+    /** Returns the events after the cursor that fit into one reply. A log that is behind the cursor has none. */
+    public static JournalBatch after(JournalCursor cursor, JournalLog log, String generation) {
+        JournalCursor end = JournalCursor.atEndOf(log, generation);
+        cursor.requirePoolOf(end);
+        if (!cursor.lacksPartOf(end)) {
+            return new JournalBatch(List.of(), cursor);
+        }
+        List<Positioned> had = new ArrayList<>();
+        List<Positioned> fresh = new ArrayList<>();
+        for (Positioned event : log.stored(0)) {
+            JournalEntry entry = event.entry();
+            if (entry.author() != JournalEntry.LOCAL) {
+                (entry.stamp() > cursor.stampOf(entry.author()) ? fresh : had).add(event);
+            }
+        }
+        fresh.sort(Comparator.comparing(Positioned::entry, ORDER));
+        List<Positioned> page = firstPage(fresh, Positioned::entry);
+        Map<String, NavigableSet<JournalEntry>> states = statesOfTopicsIn(page, had);
+
+        Map<Integer, Long> stamps = new HashMap<>(cursor.stamps());
+        List<Positioned> events = new ArrayList<>();
+        boolean hasGap = false;
+        for (Positioned event : page) {
+            JournalEntry entry = event.entry();
+            // A trimmed log has many holes, and one gap stands for all in the batch.
+            if (!hasGap && entry.previous() > stamps.getOrDefault(entry.author(), 0L)) {
+                events.add(gapBefore(entry));
+                hasGap = true;
+            }
+            stamps.put(entry.author(), entry.stamp());
+            if (entry.topic().isEmpty() || addIsChange(states.get(entry.topic()), entry)) {
+                events.add(event);
+            }
+        }
+        return new JournalBatch(List.copyOf(events), new JournalCursor(generation, stamps));
+    }
+
+    /** Returns as many of the first events as fit into a reply, and at least one if there is any. */
+    public static <T> List<T> firstPage(List<T> events, Function<T, JournalEntry> entryOf) {
+        int count = 0;
+        for (long bytes = 0; count < events.size(); count++) {
+            String line = entryOf.apply(events.get(count)).line();
+            bytes += RECORD_BYTES
+                    + line.getBytes(StandardCharsets.UTF_8).length
+                    + line.chars().filter(sign -> sign == '\t' || sign == '\\').count();
+            if (bytes > MAX_EVENT_BYTES && count > 0) {
+                break;
+            }
+        }
+        return events.subList(0, count);
+    }
+
+    private static Map<String, NavigableSet<JournalEntry>> statesOfTopicsIn(
+            List<Positioned> page, List<Positioned> had) {
+        Map<String, NavigableSet<JournalEntry>> states = new HashMap<>();
+        page.forEach(event -> states.putIfAbsent(event.entry().topic(), new TreeSet<>(ORDER)));
+        states.remove("");
+        for (Positioned event : states.isEmpty() ? List.<Positioned>of() : had) {
+            NavigableSet<JournalEntry> ofTopic = states.get(event.entry().topic());
+            if (ofTopic != null) {
+                ofTopic.add(event.entry());
+            }
+        }
+        return states;
+    }
+
+    /** Two masters in turn may record one change, and the reader may have had the later of their entries first. */
+    private static boolean addIsChange(NavigableSet<JournalEntry> states, JournalEntry entry) {
+        states.add(entry);
+        return !entry.repeats(states.lower(entry)) && !entry.repeats(states.higher(entry));
+    }
+
+    /** The stamp as its position gives the gap the same id on every host, and one that no other gap has. */
+    private static Positioned gapBefore(JournalEntry entry) {
+        return new Positioned(
+                JournalEntry.of(JournalEvent.Type.GAP, entry.millis(), "Some events are missing."), entry.stamp());
+    }
+}

@@ -1,0 +1,229 @@
+package dev.liveset.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.LivesetException;
+import dev.liveset.Reason;
+import dev.liveset.recovery.CommandResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client whose hosts change, and some of which belong to other pools. Each pool is one real member. */
+@Tag("slow")
+@Timeout(90)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OnePoolTest {
+    private static final PoolClient.Transport AWAY = request -> {
+        throw new IOException("connection refused");
+    };
+
+    private Member office;
+    private Member lab;
+
+    /** Has the name of {@link #office}, as that would after its statefile was formatted again. */
+    private Member namesake;
+
+    @BeforeAll
+    void start(@TempDir Path root) throws IOException {
+        List<CompletableFuture<Member>> members = new ArrayList<>();
+        for (String name : List.of("office", "lab", "office")) {
+            Path directory = Files.createDirectory(root.resolve("pool" + members.size()));
+            Member.Builder machine = new TestMachine(directory, "h", new UUID(1, members.size())).builder();
+            members.add((members.isEmpty()
+                            ? machine.createIfMissingWithHa(name, TestMachine.TIMINGS, 20)
+                            : machine.createIfMissing(name, TestMachine.TIMINGS, 20))
+                    .join());
+        }
+        office = members.get(0).join();
+        lab = members.get(1).join();
+        namesake = members.get(2).join();
+    }
+
+    @AfterAll
+    void stop() {
+        List.of(office, lab, namesake).forEach(Member::close);
+    }
+
+    private static PoolClient.Transport to(Member member) {
+        return request -> member.answer(request).get();
+    }
+
+    /** Stands for a release before 0.7.0, which neither checks nor names the pool. */
+    private static PoolClient.Transport toOlder(Member member) {
+        return request ->
+                member.answer(request.replaceFirst("\tpool-name=.*", "")).get().replaceFirst("(?m)^identity\t.*\n", "");
+    }
+
+    private static CommandResult add(Pool pool, UUID vm) {
+        return pool.operations().add(vm, "vm-" + vm, 1, Map.of()).join();
+    }
+
+    @Test
+    void shouldTurnHaOnOnlyInTheFormThatSaysSo() {
+        assertTrue(office.view().join().haEnabled());
+        assertFalse(lab.view().join().haEnabled());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotFollowItsOnlyHostIntoAnotherPool(boolean hasSameName) {
+        Member other = hasSameName ? namesake : lab;
+        AtomicReference<Member> installed = new AtomicReference<>(office);
+        UUID vm = UUID.randomUUID();
+        try (PoolClient pool = PoolClient.over(request -> to(installed.get()).exchange(request))) {
+            assertEquals(office.id(), pool.id());
+
+            installed.set(other);
+            CommandResult refused = add(pool, vm);
+            assertEquals(CommandResult.Status.REFUSED, refused.status());
+            assertEquals(Reason.UNREACHABLE, refused.reason());
+            assertTrue(refused.sentence().contains(hasSameName ? "formatted again" : "'lab'"), refused::sentence);
+            assertThrows(CompletionException.class, pool.view()::join);
+            assertThrows(LivesetException.class, pool.journal()::history);
+            assertThrows(LivesetException.class, () -> pool.journal().after(0));
+            assertEquals(ConnectionState.UNREACHABLE, pool.connectionState());
+            assertTrue(other.view().join().vm(vm).isEmpty());
+
+            installed.set(office);
+            add(pool, vm).orThrow();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSkipARetiredMachineWhileItsOwnHostIsAway(boolean areOlder) {
+        PoolClient.Transport sound = areOlder ? toOlder(office) : to(office);
+        AtomicReference<PoolClient.Transport> kept = new AtomicReference<>(sound);
+        try (PoolClient pool = PoolClient.overAny(
+                List.of(request -> kept.get().exchange(request), areOlder ? toOlder(lab) : to(lab)))) {
+            assertEquals(office.id(), pool.id());
+
+            kept.set(AWAY);
+            CommandResult refused = add(pool, UUID.randomUUID());
+            assertEquals(CommandResult.Status.REFUSED, refused.status());
+            assertTrue(refused.sentence().contains("'lab'"), refused::sentence);
+
+            kept.set(sound);
+            assertEquals("office", pool.view().join().name());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFindTheNamedPoolInAnOutdatedList(boolean isOlder) {
+        Map<String, PoolClient.Transport> hosts = new LinkedHashMap<>();
+        hosts.put("retired", isOlder ? toOlder(lab) : to(lab));
+        hosts.put("kept", to(office));
+        try (PoolClient pool =
+                PoolClient.builder().pool("office").hosts(() -> hosts).build()) {
+            assertEquals(office.id(), pool.id());
+        }
+    }
+
+    @Test
+    void shouldRefuseTheCursorOfAnotherPool() {
+        String cursor = namesake.journal().cursor();
+        List<JournalEvent> events = new CopyOnWriteArrayList<>();
+        Journal.BatchListener listener = (batch, next) -> events.addAll(batch);
+        AtomicReference<PoolClient.Transport> host = new AtomicReference<>(AWAY);
+        try (PoolClient pool =
+                PoolClient.builder().hosts(() -> Map.of("h", host.get())).build()) {
+            Journal.Subscription unchecked = pool.journal().follow(cursor, listener);
+            host.set(to(office));
+
+            assertThrows(IllegalArgumentException.class, () -> pool.journal().follow(cursor, listener));
+            assertThrows(IllegalArgumentException.class, () -> office.journal().follow(cursor, listener));
+            while (!unchecked.problem().orElse("").contains("another pool") && !Thread.interrupted()) {
+                LockSupport.parkNanos(50_000_000);
+            }
+            assertTrue(unchecked.problem().orElseThrow().contains("another pool"));
+            assertEquals(List.of(), events);
+        }
+    }
+
+    @Test
+    void shouldTakeTheCursorFromTheOneHostThatHasIt() {
+        Map<String, PoolClient.Transport> hosts = new LinkedHashMap<>(Map.of("older", toOlder(office)));
+        try (PoolClient pool = PoolClient.builder().hosts(() -> hosts).build()) {
+            String lack =
+                    assertThrows(LivesetException.class, pool.journal()::cursor).getMessage();
+            assertTrue(lack.contains("0.7.0"), lack);
+            assertEquals(ConnectionState.CONNECTED, pool.connectionState());
+
+            hosts.put("upgraded", to(office));
+            assertFalse(pool.journal().cursor().isEmpty());
+        }
+    }
+
+    @Test
+    void shouldGetTheResultFromAHostThatHasLeftTheList() {
+        AtomicReference<Supplier<Map<String, PoolClient.Transport>>> inventory = new AtomicReference<>();
+        PoolClient.Transport leaving = request -> {
+            if (request.contains("vm add")) {
+                inventory.set(Map::of);
+            }
+            return to(office).exchange(request);
+        };
+        inventory.set(() -> Map.of("leaving", leaving));
+        try (PoolClient pool =
+                PoolClient.builder().hosts(() -> inventory.get().get()).build()) {
+            add(pool, UUID.randomUUID()).orThrow();
+            assertEquals(
+                    CommandResult.Status.REFUSED, add(pool, UUID.randomUUID()).status());
+
+            inventory.set(
+                    () -> Map.of("added", request -> office.answer(request).get()));
+            assertEquals(office.id(), pool.id());
+            inventory.set(() -> {
+                throw new IllegalStateException("the database is down");
+            });
+            assertEquals(office.id(), pool.id());
+        }
+    }
+
+    @Test
+    void shouldReportItsStateWhileItIsIdle() throws InterruptedException {
+        BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
+        AtomicReference<PoolClient.Transport> host = new AtomicReference<>(to(office));
+        try (PoolClient pool = PoolClient.builder()
+                .hosts(() -> Map.of("h", host.get()))
+                .onState(state -> {
+                    states.add(state);
+                    throw new IllegalStateException("a listener's own mistake");
+                })
+                .build()) {
+            assertEquals(ConnectionState.CONNECTED, states.take());
+            host.set(AWAY);
+            assertEquals(ConnectionState.UNREACHABLE, states.take());
+            host.set(to(office));
+            assertEquals(office.id(), pool.id());
+        }
+        assertEquals(List.of(ConnectionState.CONNECTED, ConnectionState.CLOSED), List.of(states.take(), states.take()));
+    }
+}

@@ -1,0 +1,136 @@
+package dev.liveset.member.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.HostSet;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.journal.JournalLog.Positioned;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class JournalBatchTest {
+    private static final String POOL = "c".repeat(32);
+    private static final long GAP = 0;
+
+    private JournalCursor cursor = JournalCursor.BEGINNING;
+
+    private static JournalEntry entry(int author, long stamp, long previous) {
+        return entry(author, stamp, previous, JournalEvent.Type.COMMAND);
+    }
+
+    private static JournalEntry entry(int author, long stamp, long previous, JournalEvent.Type type) {
+        return new JournalEntry(author, stamp, previous, type, 0, Map.of());
+    }
+
+    private static JournalLog host(JournalEntry... arrivals) {
+        JournalLog log = new JournalLog();
+        List.of(arrivals).forEach(entry -> log.append(entry, 0));
+        return log;
+    }
+
+    /** Returns the stamps of the next batch. The reader keeps nothing but the cursor's text, as after a restart. */
+    private List<Long> read(JournalLog host) {
+        JournalBatch batch = JournalBatch.after(cursor, host, POOL);
+        cursor = JournalCursor.parse(batch.next().text());
+        return stamps(batch.events());
+    }
+
+    private static List<Long> stamps(List<Positioned> events) {
+        return events.stream().map(event -> event.entry().stamp()).toList();
+    }
+
+    @Test
+    void shouldFindAnOlderEventThatTheFirstHostLacked() {
+        assertEquals(List.of(1L, 3L), read(host(entry(0, 1, 0), entry(0, 3, 1))));
+        assertEquals(List.of(2L, 4L), read(host(entry(1, 2, 0), entry(1, 4, 2), entry(0, 1, 0), entry(0, 3, 1))));
+    }
+
+    @Test
+    void shouldGetNothingFromAHostThatIsBehind() {
+        JournalLog ahead = host(entry(0, 1, 0), entry(0, 3, 1));
+        read(ahead);
+
+        assertEquals(List.of(), read(host(entry(0, 1, 0))));
+        assertEquals(List.of(), read(host()));
+        assertEquals(List.of(), read(ahead));
+    }
+
+    @Test
+    void shouldReportAGapOnlyForEventsThatTheReaderLacks() {
+        assertEquals(List.of(1L, 2L), read(host(entry(0, 1, 0), entry(0, 2, 1))));
+        JournalLog trimmed = host(entry(0, 3, 2));
+        trimmed.noteLoss(0);
+        trimmed.noteDropped(1);
+
+        assertEquals(List.of(3L), read(trimmed));
+        assertEquals(List.of(4L, GAP, 6L, 8L), read(host(entry(0, 4, 3), entry(0, 6, 5), entry(0, 8, 7))));
+    }
+
+    @Test
+    void shouldGiveAChangeOnceWhicheverMastersEntryAHostGotFirst() {
+        JournalEntry former = entry(0, 1, 0, JournalEvent.Type.HOST_FAILED);
+        JournalEntry successor = entry(1, 2, 0, JournalEvent.Type.HOST_FAILED);
+        assertEquals(List.of(1L), read(host(former)));
+        assertEquals(List.of(), read(host(successor, former)));
+
+        cursor = JournalCursor.BEGINNING;
+        assertEquals(List.of(2L), read(host(successor)));
+        assertEquals(List.of(), read(host(former, successor)));
+        assertEquals(Map.of(0, 1L, 1, 2L), cursor.stamps());
+    }
+
+    @Test
+    void shouldGiveALateEventAndNoGap() {
+        JournalEntry newer = entry(1, 2, 0, JournalEvent.Type.HOST_JOINED);
+        assertEquals(List.of(2L), read(host(newer)));
+        assertEquals(List.of(1L), read(host(newer, entry(0, 1, 0, JournalEvent.Type.HOST_FAILED))));
+    }
+
+    @Test
+    void shouldGiveTheHistoryInPagesFromHostsInTurn() {
+        List<List<JournalEntry>> byAuthor = List.of(new ArrayList<>(), new ArrayList<>());
+        for (int stamp = 1; stamp <= 900; stamp++) {
+            JournalEvent.Type type = stamp % 5 < 2 ? JournalEvent.Type.HOST_FAILED : JournalEvent.Type.HOST_JOINED;
+            byAuthor.get(stamp % 2)
+                    .add(entry(stamp % 2, stamp, Math.max(0, stamp - 2), type)
+                            .with(JournalEntry.Field.MESSAGE, "é\t".repeat(200)));
+        }
+        List<JournalLog> hosts = List.of(host(), host());
+        for (int first = 0; first < 2; first++) {
+            JournalLog log = hosts.get(first);
+            byAuthor.get(first).forEach(entry -> log.append(entry, 0));
+            byAuthor.get(1 - first).forEach(entry -> log.append(entry, 0));
+        }
+
+        List<Long> copy = new ArrayList<>();
+        int pages = 0;
+        for (; cursor.lacksPartOf(JournalCursor.atEndOf(hosts.get(0), POOL)); pages++) {
+            copy.addAll(read(hosts.get(pages % 2)));
+        }
+
+        assertEquals(stamps(hosts.get(0).history()), copy);
+        assertTrue(pages > 5, pages + " pages");
+    }
+
+    @Test
+    void shouldRefuseACursorThatIsCutOffOrOfAnotherPool() {
+        Map<Integer, Long> all = IntStream.range(0, HostSet.MAX_HOSTS)
+                .boxed()
+                .collect(Collectors.toMap(author -> author, author -> 4_000_000_000_000_000_000L + author));
+        String text = new JournalCursor(POOL, all).text();
+        assertEquals(all, JournalCursor.parse(text).stamps());
+        assertTrue(text.length() <= 1200, text);
+
+        for (String damaged : List.of(text.substring(0, 255), text + " ", "2" + text.substring(1), "0", "..", "null")) {
+            assertThrows(IllegalArgumentException.class, () -> JournalCursor.parse(damaged), damaged);
+        }
+        assertThrows(
+                IllegalArgumentException.class, () -> JournalBatch.after(JournalCursor.parse(text), host(), "other"));
+    }
+}
