@@ -31,6 +31,23 @@ class LivesetMetricsTest {
     }
 
     @Test
+    void shouldShowTheHostAsArmedUntilItsWatchdogHasStopped() {
+        try (TestPool pool = TestPool.of(2);
+                LivesetMetrics metrics = new LivesetMetrics(pool.member("h1"))) {
+            metrics.bindTo(registry);
+            Gauge armed = registry.get("liveset.armed").gauge();
+            assertEquals(1, armed.value());
+
+            var unused = pool.member("h1").operations().enableHa(false);
+            for (int reading = 0; reading < 200; reading++) {
+                assertTrue(armed.value() == 1 || !pool.host("h1").isArmed());
+                pool.run(Duration.ofMillis(20));
+            }
+            assertEquals(0, armed.value());
+        }
+    }
+
+    @Test
     void shouldShowAFailoverAndAgreeWithTheMetricsText() {
         try (TestPool pool = TestPool.of(3);
                 LivesetMetrics metrics = new LivesetMetrics(pool.member("h1"))) {

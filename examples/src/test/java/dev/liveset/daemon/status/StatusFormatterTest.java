@@ -420,6 +420,25 @@ class StatusFormatterTest {
     }
 
     @Test
+    void shouldNameTheHostsThatAreStillArmedWhileHaIsOff() {
+        haEnabled = false;
+        host(0, false);
+        assertTrue(text().contains("\nStill armed, so an outage can reset them: h2, h3.\n"), text());
+
+        host(1, false);
+        host(2, false);
+        assertTrue(text().contains("\nNo host is armed.\n"), text());
+    }
+
+    @Test
+    void shouldListAnOrderedStartAsPlannedWork() {
+        vm(DB, "db", 64, -1);
+
+        assertTrue(text().contains("! Planned work: VM db is down: it is about to start."), text());
+        assertTrue(new StatusFormatter(view()).statusJson().contains("\"alert\":false,\"planned\":true"));
+    }
+
+    @Test
     void shouldSayWhatAHostReportsAboutItsVms() {
         vm(WEB, "web", 64, 1);
         vm(DB, "db", 64, 1);

@@ -133,7 +133,9 @@ final class PageJson {
             view.whyStale().ifPresent(why -> alerts.add(new Alert(Severity.WARNING, why)));
         }
         for (List<Problem> alike : ProblemText.byKind(view.problems())) {
-            Severity severity = alike.get(0).severity();
+            Severity severity = alike.stream().allMatch(Problem::isPlanned)
+                    ? Severity.NOTICE
+                    : alike.get(0).severity();
             alike.stream().limit(OF_A_KIND).forEach(one -> alerts.add(new Alert(severity, ProblemText.of(one, view))));
             if (alike.size() > OF_A_KIND) {
                 alerts.add(new Alert(severity, ProblemText.rest(alike, OF_A_KIND)));

@@ -64,8 +64,7 @@ public final class StatusFormatter {
     }
 
     private void report(Problem problem, boolean verbose, StringBuilder text) {
-        text.append(problem.isPlanned() ? "! Planned work: " : "! ")
-                .append(PlainText.of(ProblemText.headline(problem)));
+        text.append("! ").append(PlainText.of(ProblemText.headline(problem)));
         text.append("\n  " + PlainText.of(ProblemText.toDo(problem, view)) + "\n");
         if (verbose && !problem.detail().isEmpty()) {
             text.append("  Detail: ").append(PlainText.of(problem.detail())).append('\n');
@@ -114,6 +113,9 @@ public final class StatusFormatter {
     private String watchdogs() {
         List<String> armed = names(host -> host.isLive() && host.armed().orElse(false));
         List<String> unknown = names(host -> host.isLive() && host.armed().isEmpty());
+        if (armed.isEmpty() && unknown.isEmpty()) {
+            return view.isStale() ? "" : "\nNo host is armed.";
+        }
         return (armed.isEmpty() ? "" : "\nStill armed, so an outage can reset them: " + TextTable.few(armed) + ".")
                 + (unknown.isEmpty() ? "" : "\nMay still be armed: " + TextTable.few(unknown) + ".");
     }
