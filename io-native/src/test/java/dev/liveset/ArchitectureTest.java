@@ -94,9 +94,11 @@ class ArchitectureTest {
             Map.entry("recovery", Set.of("", "failover")),
             Map.entry("recovery.settings", Set.of("", "recovery")),
             Map.entry("recovery.moves", Set.of("", "recovery")),
+            Map.entry("recovery.runs", Set.of("", "recovery")),
             Map.entry("recovery.support", Set.of("recovery")),
             Map.entry("recovery.regions", Set.of("", "recovery", "recovery.support")),
-            Map.entry("recovery.local", Set.of("", "recovery", "recovery.support", "recovery.regions")),
+            Map.entry(
+                    "recovery.local", Set.of("", "recovery.runs", "recovery", "recovery.support", "recovery.regions")),
             Map.entry(
                     "recovery.master",
                     Set.of(
@@ -152,6 +154,7 @@ class ArchitectureTest {
                     "runtime",
                     and(
                             HOST_BASE,
+                            "recovery.runs",
                             "replay",
                             "runtime.files",
                             "runtime.net",
@@ -172,6 +175,7 @@ class ArchitectureTest {
                     "member",
                     and(
                             A_HOST,
+                            "recovery.runs",
                             "failover.targets",
                             "recovery.moves",
                             "recovery.settings",
@@ -215,7 +219,8 @@ class ArchitectureTest {
                             "io.libvirt.checks")),
             Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),
-            Map.entry("sim.world", and(A_HOST, "member", "recovery.settings", "sim.xhad", "sim.parts")),
+            Map.entry(
+                    "sim.world", and(A_HOST, "recovery.runs", "member", "recovery.settings", "sim.xhad", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults")),
             Map.entry(

@@ -55,7 +55,7 @@ record HostSpec(
         Path resumeDirectory,
         Consumer<PoolConfig> nextPool,
         Consumer<PoolConfig> dryRun,
-        PoolListener listener,
+        PoolListeners listener,
         PoolKeys keys,
         FailoverPlanner planner,
         FencingPolicy fencingPolicy,

@@ -188,7 +188,8 @@ class AgentDutyTest {
                         new VerdictRecorder(pool, 0, verdictStore),
                         new LastWordsReader(pool, 0, verdictStore, statefile),
                         futures,
-                        new ListenerThread(event -> {}, news -> {}, 1_000, log, machine.threads("lab1", 1, 1))),
+                        new ListenerThread(event -> {}, news -> {}, 1_000, log, machine.threads("lab1", 1, 1)),
+                        run -> {}),
                 futures,
                 orders);
         duty = new AgentDuty(

@@ -100,7 +100,7 @@ record PoolOutage(long fromMillis, long untilMillis) {
                 .map(picture::boot)
                 .toList();
         List<String> runs = states.values().stream()
-                .filter(state -> StateChanges.RUNNING.contains(state.type()))
+                .filter(JournalEntry::isRunning)
                 .map(state -> state.get(Field.RUN))
                 .toList();
         return !picture.table().haEnabled() && !runs.isEmpty() && boots.containsAll(runs);

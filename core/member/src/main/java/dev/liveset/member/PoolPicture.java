@@ -48,6 +48,9 @@ final class PoolPicture {
     /** The absent hosts that their watchdogs have reset, although their manifests do not say <i>armed</i>. */
     private final long reset;
 
+    /** The members whose manifests are of a later incarnation. */
+    private final long restarted;
+
     private final Optional<String> outageWarning;
 
     /** The hosts whose sections say that their watchdogs run. */
@@ -64,7 +67,7 @@ final class PoolPicture {
      * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
      */
     PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
-        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty(), HostSet.EMPTY);
+        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty(), HostSet.EMPTY, HostSet.EMPTY);
     }
 
     private PoolPicture(
@@ -74,7 +77,9 @@ final class PoolPicture {
             List<HostReport> reports,
             long reset,
             Optional<String> outageWarning,
-            long watchdogs) {
+            long watchdogs,
+            long restarted) {
+        this.restarted = restarted;
         this.watchdogs = watchdogs;
         this.reset = reset;
         this.outageWarning = outageWarning;
@@ -92,17 +97,21 @@ final class PoolPicture {
     /** Returns a copy with what the agent knows beyond its status. */
     PoolPicture asKnownBy(LivesetHost agent) {
         long found = HostSet.EMPTY;
+        long replaced = HostSet.EMPTY;
         for (int host = 0; host < manifests.size(); host++) {
             Manifest last = manifest(host);
             if (last != null && !last.armed() && !isIn(host) && agent.wasResetByWatchdog(host, last.incarnation())) {
                 found = HostSet.with(found, host);
+            } else if (last != null && isIn(host) && host != status.host()) {
+                long member = agent.fate(pool.idOf(host).uuid()).incarnation();
+                replaced |= member != 0 && member < last.incarnation() ? HostSet.of(host) : 0;
             }
         }
-        return new PoolPicture(pool, status, manifests, reports, found, agent.outageWarning(), watchdogs);
+        return new PoolPicture(pool, status, manifests, reports, found, agent.outageWarning(), watchdogs, replaced);
     }
 
     PoolPicture withRunningWatchdogs(long hosts) {
-        return new PoolPicture(pool, status, manifests, reports, reset, outageWarning, hosts);
+        return new PoolPicture(pool, status, manifests, reports, reset, outageWarning, hosts, restarted);
     }
 
     /** Whether a member's watchdog can fire, even if its manifest no longer lets the others rely on that. */
@@ -295,7 +304,16 @@ final class PoolPicture {
     /** Identifies the boot of a host's machine; empty if unknown. */
     String boot(int host) {
         Manifest manifest = manifest(host);
-        return manifest == null ? "" : Long.toHexString(manifest.bootIdHigh() ^ manifest.bootIdLow());
+        return manifest == null ? "" : bootOf(manifest);
+    }
+
+    static String bootOf(Manifest manifest) {
+        return Long.toHexString(manifest.bootIdHigh() ^ manifest.bootIdLow());
+    }
+
+    /** Whether a member has begun a new incarnation, which cannot join until the former one has been removed. */
+    boolean hasRestarted(int host) {
+        return HostSet.contains(restarted, host);
     }
 
     /** Whether a host has stopped writing to a statefile that works. */

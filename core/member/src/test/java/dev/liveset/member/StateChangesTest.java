@@ -46,7 +46,7 @@ class StateChangesTest {
             PoolConfig.Mode.STRICT);
 
     private final JournalLog log = new JournalLog();
-    private final SeenMoves moves = new SeenMoves();
+    private final Discrepancies waiting = new Discrepancies();
     private final Map<VmId, VmRecord> vms = new LinkedHashMap<>();
     private final List<ToldVerdict> verdicts = new ArrayList<>();
     private final List<List<Claim>> claims = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -85,9 +85,8 @@ class StateChangesTest {
                         .build())
                 .toList();
         picture = new PoolPicture(POOL, status, manifests);
-        moves.onTable(table);
         List<JournalEntry> changes = StateChanges.between(
-                log, picture, moves, Optional.empty(), host -> HostFailure.in("h3", verdicts), now);
+                log, picture, waiting, Optional.empty(), host -> HostFailure.in("h3", verdicts), now);
         changes.forEach(entry -> log.record(0, entry, now));
         return !changes.isEmpty();
     }
@@ -150,7 +149,7 @@ class StateChangesTest {
     }
 
     @Test
-    void shouldRecordTheLifeOfAVm() {
+    void shouldRecordOnlyWhatItSeesOfHostsThatReportNothing() {
         lookAfter(0);
         run(WEB, 0);
         lookAfter(1);
@@ -159,10 +158,10 @@ class StateChangesTest {
         lookAfter(1);
         claims.get(0).clear();
         run(WEB, 1);
-        lookAfter(1);
-        assertEquals(false, lookAfter(1), "nothing is written while nothing changes");
+        assertEquals(List.of(false, false, true), List.of(lookAfter(1), lookAfter(4), lookAfter(1)));
+        assertEquals(false, lookAfter(9), "nothing is written while nothing changes");
         claims.get(1).clear();
-        lookAfter(1);
+        assertEquals(List.of(false, true), List.of(lookAfter(1), lookAfter(5)));
         run(WEB, 1);
         lookAfter(1);
         claims.get(1).clear();
@@ -173,11 +172,31 @@ class StateChangesTest {
                         "web was stopped.",
                         "web started on h2.",
                         "web went down on h2.",
-                        "web migrated from h1 to h2.",
+                        "web is running on h2.",
                         "web started on h1.",
                         "web was added to the pool."),
                 of(WEB));
         assertTrue(Failover.in(Journal.events(log.history())).isEmpty());
+    }
+
+    @Test
+    void shouldNotCallAVmDownThatIsOnlyClaimed() {
+        run(WEB, 0);
+        lookAfter(0);
+        claims.get(0).replaceAll(claim -> claim.withState(ClaimState.CLAIMED));
+
+        assertEquals(List.of(false, false), List.of(lookAfter(1), lookAfter(60)));
+    }
+
+    @Test
+    void shouldNotUndoAHostsEntryByAManifestThatIsBehind() {
+        run(WEB, 0);
+        lookAfter(0);
+        JournalEntry last = log.state("vm " + WEB.uuid());
+        log.record(1, last.followedBy(JournalEvent.Type.VM_DOWN, now, "web went down on h1."), now);
+
+        assertEquals(List.of(false, true), List.of(lookAfter(1), lookAfter(5)));
+        assertEquals("web is running on h1.", of(WEB).get(0));
     }
 
     @Test

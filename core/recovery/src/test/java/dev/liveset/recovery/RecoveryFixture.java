@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.WorstFitPlanner;
+import dev.liveset.recovery.runs.RunNews;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -456,7 +457,9 @@ final class RecoveryFixture implements RecoveryActions {
 
     @Override
     public void tell(PoolNews told) {
-        news.add(told);
+        if (!(told instanceof RunNews)) {
+            news.add(told);
+        }
     }
 
     @Override
