@@ -50,6 +50,20 @@ class JournalOutputTest {
     }
 
     @Test
+    void shouldNameTheHostInAnAlertThatOnlyItCanSee(@TempDir Path root) throws Exception {
+        pool.play("fail-all-storage for 30").run(Duration.ofSeconds(25));
+        Member member = pool.member("h2");
+        List<String> lines = new ArrayList<>();
+
+        new AlertWatch(member, new AlertProgram(null, any -> {}), root, lines::add)
+                .deliver(() -> pool.await(member.view()));
+
+        assertTrue(
+                lines.stream().anyMatch(line -> line.startsWith("LIVESET: On h2: This host cannot access")),
+                lines::toString);
+    }
+
+    @Test
     void shouldDeliverAnAlertOnceInThePoolAlsoAfterARestart(@TempDir Path root) throws Exception {
         pool.play("power-off h3").run(Duration.ofSeconds(25));
         List<Integer> logged = new ArrayList<>();
