@@ -95,6 +95,14 @@ final class LibvirtPair implements AutoCloseable {
         return hosts.get(name);
     }
 
+    ProcessHandle libvirtd(String name) {
+        return power.get(NAMES.indexOf(name))
+                .descendants()
+                .filter(process -> process.info().command().orElse("").endsWith("/libvirtd"))
+                .findFirst()
+                .orElseThrow();
+    }
+
     void startAgent(String name) throws Exception {
         hosts.put(name, builder(name).build());
         host(name).attach(() -> Optional.of(pool));

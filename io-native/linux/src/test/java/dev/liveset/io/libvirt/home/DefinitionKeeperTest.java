@@ -366,9 +366,8 @@ class DefinitionKeeperTest {
         overlay("base.TRANSIENT-try", "base", true, Instant.now().plusSeconds(50));
         assertTrue(beta.refusal().contains("/try holds later writes"), beta::refusal);
 
-        for (int poll = 0; poll < 10; poll++) {
-            alpha.keeper.follow();
-        }
+        nowNanos += DefinitionKeeper.MARK_NANOS;
+        alpha.keeper.follow();
         assertEquals(List.of("vda=base"), beta.disks());
 
         overlay("missed", "base", true, Instant.now());
