@@ -44,6 +44,15 @@ final class Check {
         return check;
     }
 
+    String subject() {
+        return subject;
+    }
+
+    /** Whether the check is at work, and still has time. */
+    boolean isPending() {
+        return !task.isDone() && System.nanoTime() - begun < limit.toNanos();
+    }
+
     /** Waits until the check ends or its time is up. Whatever it finds after that is ignored. */
     List<Finding> await() throws InterruptedException {
         if (result == null) {

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.liveset.LivesetException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -18,6 +20,18 @@ class RemoteShellTest {
         assertThrows(LivesetException.class, () -> reaching("ssh {host}").shellOn("-V"));
         assertEquals(
                 List.of("ssh", "-q", "root@-V"), reaching("ssh -q root@{host}").shellOn("-V"));
+    }
+
+    @Test
+    void givesUpOnAHostThatNeverAnswers() throws Exception {
+        List<String> words = List.of("doctor");
+        assertEquals(Optional.empty(), reaching("tail -qF /dev/null").runOn("beta", words, Duration.ofMillis(50)));
+        assertEquals(
+                0,
+                reaching("echo")
+                        .runOn("beta", words, Duration.ofMinutes(1))
+                        .orElseThrow()
+                        .code());
     }
 
     @Test
