@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,7 +53,7 @@ class WatchesTest {
     private void await(Predicate<LibvirtWatch.Changes> condition) {
         while (!condition.test(watch.changes())) {
             assertFalse(Thread.interrupted(), "the change was not reported");
-            Thread.yield();
+            LockSupport.parkNanos(1_000_000);
         }
     }
 
