@@ -30,12 +30,12 @@
     </dependencyManagement>
 
     <dependencies>
-        <!-- For the agents. -->
+        <!-- For the agents, and for the package "mirror". -->
         <dependency>
             <groupId>dev.liveset</groupId>
             <artifactId>liveset-member</artifactId>
         </dependency>
-        <!-- All that the management server needs. -->
+        <!-- All that the package "server" needs. -->
         <dependency>
             <groupId>dev.liveset</groupId>
             <artifactId>liveset-observer</artifactId>

@@ -46,21 +46,26 @@ final class TestMachine implements LocalVms {
     }
 
     void boot(byte[] key) {
+        member = builder(directory)
+                .createIfMissing("Cluster1", TimingPresets.from(Duration.ofSeconds(3)), 1)
+                .keys(PoolKeys.of(key))
+                .livesetOnly(() -> !vms.isEmpty())
+                .start();
+        restartAgent();
+    }
+
+    /** Returns the settings for the next boot, in the pool whose statefile is in this directory. */
+    Member.Builder builder(Path pool) {
         UUID boot = UUID.randomUUID();
         armed = false;
-        Member.Builder machine = Member.builder()
-                .statefile(directory.resolve("statefile").toString())
+        return Member.builder()
+                .statefile(pool.resolve("statefile").toString())
                 .self(id, name, address)
-                .createIfMissing("Cluster1", TimingPresets.from(Duration.ofSeconds(3)), 1)
-                .directory(directory.resolve(name))
-                .keys(PoolKeys.of(key))
+                .directory(pool.resolve(name))
                 .watchdog(TestWatchdog::new)
-                .livesetOnly(() -> !vms.isEmpty())
                 .controlSocket()
                 .heartbeat(FreezingChannel::new)
                 .customize(host -> host.bootId(boot));
-        member = machine.start();
-        restartAgent();
     }
 
     void restartAgent() {
