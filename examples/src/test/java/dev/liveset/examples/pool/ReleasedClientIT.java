@@ -128,7 +128,10 @@ class ReleasedClientIT {
                 });
                 UUID vm = UUID.randomUUID();
                 PoolOperations operations = pool.operations();
-                operations.protect(VmSpec.builder(vm, "db").memoryMib(64).build()).join().orThrow();
+                operations
+                        .protect(VmSpec.builder(vm, "db").memoryMib(64).build())
+                        .join()
+                        .orThrow();
                 operations.start(vm).done().join().orThrow();
                 operations.awaitReturn(pool.id()).join().orThrow();
                 JournalEvent event = started.join();
@@ -195,18 +198,24 @@ class ReleasedClientIT {
         transports.put("retired", host("lab", true)::apply);
         transports.put("kept", host("office", true)::apply);
         BlockingQueue<PoolView> views = new LinkedBlockingQueue<>();
-        try (PoolClient pool = PoolClient.builder().pool("office").hosts(() -> transports).build();
+        try (PoolClient pool = PoolClient.builder()
+                        .pool("office")
+                        .hosts(() -> transports)
+                        .build();
                 ViewWatch watch = pool.watch(Duration.ofDays(1), (before, after) -> views.add(after))) {
             assertEquals("office", watch.synced().get().name());
             UUID vm = UUID.randomUUID();
-            assertEquals(CommandResult.OK, pool.operations().add(vm, "db", 64, Map.of()).get());
+            assertEquals(
+                    CommandResult.OK,
+                    pool.operations().add(vm, "db", 64, Map.of()).get());
             while (views.take().vm(vm).isEmpty()) {
                 assertTrue(watch.latest().isPresent());
             }
 
             if (released.findResource(ViewWatch.class.getName().replace('.', '/') + ".class") == null) {
                 Journal journal = pool.journal();
-                String lack = assertThrows(LivesetException.class, journal::cursor).getMessage();
+                String lack =
+                        assertThrows(LivesetException.class, journal::cursor).getMessage();
                 assertTrue(lack.contains("needs release 0.7.0"), lack);
             }
         }

@@ -246,7 +246,9 @@ class MirrorServerTest {
 
     private void desire(String... vms) throws IOException {
         desired.addAll(List.of(vms));
-        write("desired", desired.stream().map(vm -> idOf(vm) + " " + vm + " 256 on").toList());
+        write(
+                "desired",
+                desired.stream().map(vm -> idOf(vm) + " " + vm + " 256 on").toList());
     }
 
     private void list(Host... listed) throws IOException {
@@ -320,7 +322,8 @@ class MirrorServerTest {
 
     private KeyStore newKey(String name) throws Exception {
         Path file = directory.resolve(name + ".p12");
-        List<String> command = new ArrayList<>(List.of(TOOLS.resolve("keytool").toString(), "-keystore", file.toString()));
+        List<String> command =
+                new ArrayList<>(List.of(TOOLS.resolve("keytool").toString(), "-keystore", file.toString()));
         command.addAll(List.of(("-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -ext san=ip:127.0.0.1 -alias " + name
                         + " -dname CN=" + name + " -storepass " + PASSWORD)
                 .split(" ")));

@@ -117,13 +117,20 @@ class FollowingTest {
         try (ViewWatch watch = pool.member("h2").watch(NEVER, this::remember)) {
             assertEquals(
                     "h3",
-                    watch.synced().join().vm(vm).flatMap(VmView::host).orElseThrow().name());
+                    watch.synced()
+                            .join()
+                            .vm(vm)
+                            .flatMap(VmView::host)
+                            .orElseThrow()
+                            .name());
 
             pool.play("power-off h3");
             pass(90);
             VmView restarted = views.get(views.size() - 1).vm(vm).orElseThrow();
             assertEquals(VmView.State.RUNNING, restarted.state());
-            assertEquals(pool.hostOf(vm).orElseThrow().id(), restarted.host().orElseThrow().id());
+            assertEquals(
+                    pool.hostOf(vm).orElseThrow().id(),
+                    restarted.host().orElseThrow().id());
 
             pool.member("h1").operations().cordon(pool.host("h1").id()).join().orThrow();
             pass(10);
@@ -172,7 +179,9 @@ class FollowingTest {
             }
         });
 
-        pool.runUntil(() -> watch.latest().flatMap(view -> view.vm(vm)).map(VmView::state)
+        pool.runUntil(() -> watch.latest()
+                .flatMap(view -> view.vm(vm))
+                .map(VmView::state)
                 .equals(Optional.of(VmView.State.RUNNING)));
 
         assertEquals(List.of(false, false, true), hadEarlierView.subList(0, 3));

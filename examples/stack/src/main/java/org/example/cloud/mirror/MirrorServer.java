@@ -1,9 +1,11 @@
 package org.example.cloud.mirror;
 
 import dev.liveset.member.HostView;
+import dev.liveset.member.Journal;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
+import dev.liveset.member.ViewWatch;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Mirrors a pool's VMs and events, and keeps a list of VMs running. It may be killed at any time. Its directory has:
@@ -42,15 +45,18 @@ public final class MirrorServer {
         Path directory = Path.of(arguments[1]);
         EventLog events = new EventLog(directory.resolve("events"));
         PoolClient pool = connect(arguments[0], directory, System.getenv("KEYSTORE_PASSWORD"));
-        pool.journal().follow(events.cursor(), events::append);
-        pool.watch(Duration.ofSeconds(5), (before, after) -> {
+        Journal.Subscription journal = pool.journal().follow(events.cursor(), events::append);
+        ViewWatch views = pool.watch(Duration.ofSeconds(5), (before, after) -> {
             save(after, directory.resolve("vms"));
             for (String[] vm : read(directory.resolve("desired"))) {
                 reconcile(pool.as("the management server").operations(), after, vm)
                         .thenAccept(result -> report(vm[1], result));
             }
         });
-        Thread.currentThread().join();
+        while (true) {
+            TimeUnit.MINUTES.sleep(1);
+            journal.problem().or(views::problem).ifPresent(System.out::println);
+        }
     }
 
     public static PoolClient connect(String pool, Path directory, String password) throws Exception {
@@ -102,7 +108,8 @@ public final class MirrorServer {
 
     private static void save(PoolView view, Path file) {
         List<String> vms = view.vms().stream()
-                .map(vm -> vm.name() + " " + vm.state() + " " + vm.host().map(HostView::name).orElse("-"))
+                .map(vm -> vm.name() + " " + vm.state() + " "
+                        + vm.host().map(HostView::name).orElse("-"))
                 .toList();
         try {
             Files.move(Files.write(Path.of(file + ".new"), vms), file, StandardCopyOption.ATOMIC_MOVE);

@@ -26,8 +26,7 @@ public final class Relay {
     }
 
     /** Whoever has a trusted certificate controls the pool. A request without a reply loses its connection. */
-    public static HttpsServer start(InetSocketAddress address, SSLContext tls, Pool daemon)
-            throws IOException {
+    public static HttpsServer start(InetSocketAddress address, SSLContext tls, Pool daemon) throws IOException {
         HttpsServer server = HttpsServer.create(address, 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls) {
             @Override
