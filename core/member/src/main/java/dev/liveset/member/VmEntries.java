@@ -7,17 +7,18 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes the entries about one VM's runs, so that its host and the master say the same. Pure. */
 record VmEntries(VmRecord vm, PoolTable table, long millis) {
     /** The detail of a stop by {@code pool off}. */
     static final String WITH_THE_POOL = "pool-off";
 
-    /**
-     * Where and under which permit a VM runs.
-     *
-     * @param permit null if it is not known
-     */
+    private static final Pattern PERMIT = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
+
+    /** Where and under which permit a VM runs. */
     record Run(HostConfig host, String boot, Permit permit) {
         boolean isOnHostOf(JournalEntry entry) {
             return entry.get(Field.HOST).equals(host.id().uuid().toString());
@@ -34,15 +35,30 @@ record VmEntries(VmRecord vm, PoolTable table, long millis) {
 
         /** Terms of office are not compared, because a pool that was created again begins with the first. */
         boolean isBefore(JournalEntry entry) {
-            String other = entry.get(Field.PERMIT);
-            return permitText() != null
-                    && other.matches(permit.epoch() + "\\.\\d{1,18}")
-                    && Long.parseLong(other.substring(other.indexOf('.') + 1)) > permit.sequence();
+            return permitIn(entry)
+                    .filter(other -> other.epoch() == permit.epoch() && other.sequence() > permit.sequence())
+                    .isPresent();
+        }
+
+        boolean isAfter(JournalEntry entry) {
+            return permitIn(entry).filter(other -> !other.notOlderThan(permit)).isPresent();
+        }
+
+        Run later(Run other) {
+            return permit.notOlderThan(other.permit) ? this : other;
+        }
+
+        /** The result has only its epoch and sequence. */
+        private static Optional<Permit> permitIn(JournalEntry entry) {
+            Matcher text = PERMIT.matcher(entry.get(Field.PERMIT));
+            return text.matches()
+                    ? Optional.of(new Permit(Long.parseLong(text.group(1)), Long.parseLong(text.group(2)), 0, 0))
+                    : Optional.empty();
         }
 
         /** Null for a VM that was found without a permit. */
         String permitText() {
-            return permit == null || permit.epoch() == 0 ? null : permit.epoch() + "." + permit.sequence();
+            return permit.epoch() == 0 ? null : permit.epoch() + "." + permit.sequence();
         }
     }
 

@@ -169,6 +169,17 @@ class PairMatrixTest {
                 "2/xenserver/pool/restart-vm:h2/storage-path:h2/-2",
                 // A host that has just started is still suspending when the call gives up.
                 "2/xenserver/pool/add-host:h2/suspend:h2/+4",
+                // A VM migrates there and back, or dies just after it has arrived.
+                "3/majority/pool/migrate:h1/maintenance:h2/+10",
+                "3/majority/pool/migrate:h1/power-cut:h2/+20.5",
+                // A VM is stopped during its migration.
+                "3/majority/pool/migrate:h2/stop-vm:h2/+10",
+                // A VM restarts on the host that another tool had moved it from.
+                "3/xenserver/pool/migrate-by-hand:h2/slow-path:h2/-14",
+                // A host boots alone, and lacks what the other has recorded.
+                "2/majority/pool/power-on:h2/power-cut:h1/-14",
+                // A host leaves before the first master after a blackout has looked.
+                "3/majority/pool/maintenance:h1/blackout/+10",
                 // A host's last sign of life is long before its end.
                 "2/xenserver/pool/ha-is-off/daemon-hang:h2/+0",
                 "2/xenserver/pool/reboot:h1/storage-path:h2/+10",

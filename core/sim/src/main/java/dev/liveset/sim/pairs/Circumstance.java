@@ -10,6 +10,8 @@ public enum Circumstance {
     FAULTY_MEMBER,
     /** A host was suspended. */
     SUSPENDED,
+    /** A host died less than a second after a VM had migrated to it. */
+    DIED_AT_ARRIVAL,
     /** A host joined, left or started its agent during the fault, or less than half a timeout before it. */
     COMING_OR_GOING;
 

@@ -4,6 +4,8 @@ import dev.liveset.HostSet;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /** Watches the hosts, to tell which {@link Circumstance}s hold. */
@@ -14,6 +16,8 @@ final class Circumstances {
     private long changedNanos;
     private long faultNanos = Long.MAX_VALUE;
     private boolean wasSuspended;
+    private final Map<Integer, Long> arrivedNanos = new HashMap<>();
+    private boolean hasDiedAtArrival;
 
     Circumstances(SimPool pool) {
         this.pool = pool;
@@ -21,6 +25,14 @@ final class Circumstances {
 
     void onFault() {
         faultNanos = pool.queue().now();
+    }
+
+    void onArrival(int host) {
+        arrivedNanos.put(host, pool.queue().now());
+    }
+
+    void onDeath(int host) {
+        hasDiedAtArrival |= arrivedNanos.containsKey(host) && pool.queue().now() - arrivedNanos.get(host) < Pace.SECOND;
     }
 
     void look(Wishes wishes) {
@@ -50,6 +62,7 @@ final class Circumstances {
             case TWO_MEMBERS -> HostSet.size(members) == 2;
             case FAULTY_MEMBER -> fault.host() == Half.POOL || HostSet.contains(members, fault.host());
             case SUSPENDED -> wasSuspended;
+            case DIED_AT_ARRIVAL -> hasDiedAtArrival;
             case COMING_OR_GOING ->
                 faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
         };

@@ -98,6 +98,7 @@ final class Judge extends Checker {
     @Override
     public void onHostDied(SimHost host, String cause) {
         homes.values().removeIf(host::equals);
+        circumstances.onDeath(host.index());
         wishes.set(host, Absence.SUSPENDED, false);
         if (suffers(host, Fault.Cost.HOST)) {
             ownResets++;
@@ -129,6 +130,7 @@ final class Judge extends Checker {
     @Override
     public void onVmMoved(VmInstance instance) {
         homes.put(instance.vm(), pool.host(instance.host()));
+        circumstances.onArrival(instance.host());
     }
 
     private void onVmEnded(VmId vm) {
