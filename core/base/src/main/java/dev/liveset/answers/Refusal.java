@@ -116,6 +116,7 @@ public enum Refusal {
                     + "it wait."),
     WAITS_FOR_PLACE(Reason.NO_ROOM, "%s It will start as soon as a host can take it, unless you stop it."),
     NO_PLACE_AFTER_STOP(Reason.NO_ROOM, "VM %s was not restarted, because no host could start it again. %s"),
+    /** Only a master of 0.6.0 or earlier sends this. */
     CANNOT_DRAIN(
             Reason.NO_ROOM,
             "Some VMs cannot move, so %s stays in the pool: no other host has room for %s, or may run it."

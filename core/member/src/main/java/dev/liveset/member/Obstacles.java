@@ -45,16 +45,11 @@ final class Obstacles {
                         + ofHosts(vm, view, OF_HOST).map(why -> " " + text(why)).orElse("")));
     }
 
-    /** Returns what the hypervisor has against emptying a host, to follow another sentence; may be empty. */
+    /** Returns why each VM is still on a host that is being emptied, to follow another sentence; may be empty. */
     static String ofDrain(int host, PoolView view) {
         return view.hostAt(host)
-                .filter(any -> !view.isStale())
-                .flatMap(shown -> shown.vms().stream()
-                        .flatMap(vm -> lasting(vm, view).stream())
-                        .filter(any -> shown.isLive())
-                        .map(answer -> " " + answer.sentence().replace(Refusal.IN_EFFECT, ""))
-                        .findFirst()
-                        .or(() -> ProblemSearch.migrationError(shown, view.picture())))
+                .filter(shown -> !view.isStale() && shown.isLive() && shown.isTakenOut())
+                .map(shown -> MoveReasons.explain(new MoveReasons(view).on(shown)))
                 .orElse("");
     }
 

@@ -42,6 +42,8 @@ interface Operations {
 
     CompletableFuture<CommandResult> evacuate(UUID host);
 
+    CompletableFuture<List<MaintenancePlan>> planMaintenance(List<UUID> hosts, boolean anyway);
+
     CompletableFuture<CommandResult> beginMaintenance(UUID host, boolean anyway);
 
     CompletableFuture<CommandResult> awaitMaintenance(UUID host);

@@ -59,7 +59,7 @@ final class OrderWatch {
                         result);
     }
 
-    /** Returns what the hypervisor has against emptying a host; see {@link Obstacles#ofDrain}. */
+    /** Returns why each VM is still on a host; see {@link Obstacles#ofDrain}. */
     CompletableFuture<String> explainDrain(int host) {
         return ask(now -> Obstacles.ofDrain(host, now), "");
     }

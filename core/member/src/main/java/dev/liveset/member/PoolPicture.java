@@ -14,6 +14,7 @@ import dev.liveset.failover.targets.Coverage;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -52,6 +53,7 @@ final class PoolPicture {
     private final long restarted;
 
     private final Optional<String> outageWarning;
+    private final boolean movesRunningVms;
 
     /** The hosts whose sections say that their watchdogs run. */
     private final long watchdogs;
@@ -67,7 +69,7 @@ final class PoolPicture {
      * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
      */
     PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
-        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty(), HostSet.EMPTY, HostSet.EMPTY);
+        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty(), HostSet.EMPTY, HostSet.EMPTY, false);
     }
 
     private PoolPicture(
@@ -78,7 +80,9 @@ final class PoolPicture {
             long reset,
             Optional<String> outageWarning,
             long watchdogs,
-            long restarted) {
+            long restarted,
+            boolean movesRunningVms) {
+        this.movesRunningVms = movesRunningVms;
         this.restarted = restarted;
         this.watchdogs = watchdogs;
         this.reset = reset;
@@ -107,11 +111,21 @@ final class PoolPicture {
                 replaced |= member != 0 && member < last.incarnation() ? HostSet.of(host) : 0;
             }
         }
-        return new PoolPicture(pool, status, manifests, reports, found, agent.outageWarning(), watchdogs, replaced);
+        return new PoolPicture(
+                pool,
+                status,
+                manifests,
+                reports,
+                found,
+                agent.outageWarning(),
+                watchdogs,
+                replaced,
+                agent.movesRunningVms());
     }
 
     PoolPicture withRunningWatchdogs(long hosts) {
-        return new PoolPicture(pool, status, manifests, reports, reset, outageWarning, hosts, restarted);
+        return new PoolPicture(
+                pool, status, manifests, reports, reset, outageWarning, hosts, restarted, movesRunningVms);
     }
 
     /** Whether a member's watchdog can fire, even if its manifest no longer lets the others rely on that. */
@@ -121,6 +135,17 @@ final class PoolPicture {
 
     Optional<String> outageWarning() {
         return outageWarning;
+    }
+
+    /** Whether the pool has live migration. Known only {@link #asKnownBy} an agent. */
+    boolean movesRunningVms() {
+        return movesRunningVms;
+    }
+
+    /** Whether VMs migrate back to the hosts that they had to leave. */
+    boolean returnsVms() {
+        return movesRunningVms
+                && !table().poolAttributes().get(Attributes.RETURN_VMS).isEmpty();
     }
 
     PoolConfig pool() {

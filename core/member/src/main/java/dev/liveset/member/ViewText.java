@@ -55,6 +55,7 @@ final class ViewText {
         for (VmView vm : view.vms()) {
             lines.add(write(vm));
             vm.whyNotRunning().ifPresent(why -> lines.add(ValueText.of("why", why)));
+            vm.whyNotMoved().ifPresent(why -> lines.add(ValueText.of("why-not-moved", why)));
         }
         view.problems().forEach(problem -> lines.add(ValueText.of("problem", problem)));
         return lines;
@@ -176,12 +177,14 @@ final class ViewText {
         List<HostView.Facts> hosts = new ArrayList<>();
         List<Line> vms = new ArrayList<>();
         Map<Integer, Problem> whys = new HashMap<>();
+        Map<Integer, Problem> unmoved = new HashMap<>();
         List<Problem> problems = new ArrayList<>();
         for (Line line : lines) {
             switch (line.kind()) {
                 case "host" -> hosts.add(host(line));
                 case "vm" -> vms.add(line);
                 case "why" -> whys.put(vms.size() - 1, ValueText.problem(line));
+                case "why-not-moved" -> unmoved.put(vms.size() - 1, ValueText.problem(line));
                 case "problem" -> problems.add(ValueText.problem(line));
                 default -> {}
             }
@@ -206,6 +209,7 @@ final class ViewText {
                 pool.optional("tolerates-rack").map(Boolean::valueOf),
                 pool.optional("rack-loss"),
                 whys,
+                unmoved,
                 vms.stream().map(line -> line.optional("not-covered")).toList(),
                 unmovable);
         return new PoolView(
@@ -236,6 +240,7 @@ final class ViewText {
             Optional<Boolean> toleratesRackLoss,
             Optional<String> explainRackLoss,
             Map<Integer, Problem> whys,
+            Map<Integer, Problem> unmoved,
             List<Optional<String>> uncovered,
             Function<UUID, Set<UUID>> stuck)
             implements PoolView.Explanations {
@@ -248,6 +253,11 @@ final class ViewText {
         @Override
         public Optional<Problem> whyNotRunning(VmView vm) {
             return Optional.ofNullable(whys.get(vm.index()));
+        }
+
+        @Override
+        public Optional<Problem> whyNotMoved(VmView vm) {
+            return Optional.ofNullable(unmoved.get(vm.index()));
         }
 
         @Override

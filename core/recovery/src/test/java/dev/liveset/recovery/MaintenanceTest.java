@@ -83,7 +83,7 @@ class MaintenanceTest {
     void shouldRefuseWhenAnUnprotectedVmHasNoOtherPlace() {
         RecoveryFixture fixture = acting(2);
         run(fixture, allowedOn(vm(ONE, 512, UNPROTECTED), HostSet.of(1)), 1);
-        assertTrue(refused(fixture, PoolCommand.maintenance(1)).contains("no other host has room for vm1"));
+        assertTrue(refused(fixture, PoolCommand.maintenance(1)).contains("vm1: it is allowed on no other host"));
         assertTrue(refused(fixture, PoolCommand.maintenance(2)).contains("no host 2"));
     }
 

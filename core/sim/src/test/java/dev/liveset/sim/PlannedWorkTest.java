@@ -237,15 +237,12 @@ class PlannedWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"setting", "failure", "age"})
+    @ValueSource(strings = {"setting", "age"})
     void shouldLeaveAVmAwayAndEndItsNote(String cause) {
         begin(2);
         start("db", 40, "h2");
         done(operations().setPool("return-vms", cause.equals("setting") ? "no" : "yes"));
         pool.await(pool.member("h2").enterMaintenance());
-        if (cause.equals("failure")) {
-            unmovable.add("db");
-        }
         if (cause.equals("age")) {
             UUID squatter = SimAction.vm(2).uuid();
             done(operations().add(squatter, "squatter", 40 * 1024, Map.of()));
@@ -258,7 +255,6 @@ class PlannedWorkTest {
         }
 
         bringBack("h2");
-        unmovable.clear();
         pass(60);
 
         assertEquals("h1", at("db"));

@@ -8,6 +8,7 @@ import dev.liveset.io.ReservationReport.Status;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmDefinition;
+import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
@@ -184,6 +185,11 @@ public final class ReservingHypervisor implements Hypervisor {
     @Override
     public Optional<VmDefinition> inspect(VmRecord vm) throws Exception {
         return hypervisor.inspect(vm);
+    }
+
+    @Override
+    public Optional<VmMobility> inspectMove(VmRecord vm) throws Exception {
+        return hypervisor.inspectMove(vm);
     }
 
     @Override

@@ -53,7 +53,7 @@ public record HostDrain(Placing placement, long hosts, List<Leaver> leavers) {
      * @param breach a target that refuses the drain
      * @param warning a target that does not
      */
-    public record Outcome(List<PlannerVm> staying, Optional<Breach> breach, Optional<Breach> warning) {}
+    public record Outcome(FailoverPlan plan, List<Leaver> staying, Optional<Breach> breach, Optional<Breach> warning) {}
 
     /** @param accepted the part of this drain that is already under way */
     public Outcome check(
@@ -61,11 +61,10 @@ public record HostDrain(Placing placement, long hosts, List<Leaver> leavers) {
         FailoverPlan plan = plan(planner);
         Function<Targets, Optional<Breach>> broken =
                 set -> set.brokenBy(() -> accepted.after(accepted.plan(planner)), after(plan), planner);
-        List<PlannerVm> staying = leavers.stream()
+        List<Leaver> staying = leavers.stream()
                 .filter(leaver -> !leaver.mayStop && plan.hostOf(leaver.place) == PlannerVm.NO_HOST)
-                .map(Leaver::vm)
                 .toList();
-        return new Outcome(staying, binding.flatMap(broken), advisory.flatMap(broken));
+        return new Outcome(plan, staying, binding.flatMap(broken), advisory.flatMap(broken));
     }
 
     private FailoverPlan place(Predicate<Leaver> comesFirst, FailoverPlanner planner) {

@@ -10,8 +10,10 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.local.OwnManifest;
+import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.regions.AttributeSpace;
@@ -200,6 +202,24 @@ public final class MasterTable {
     int homeOf(VmRecord record) {
         int host = Moves.home(notes(VmNote.HOME).getOrDefault(record.vm(), ""));
         return host < settings.hostCount() ? host : -1;
+    }
+
+    boolean isReturnGivenUp(VmRecord record) {
+        return Moves.isReturnGivenUp(
+                record, homeOf(record), notes(VmNote.GIVEN_UP).getOrDefault(record.vm(), ""));
+    }
+
+    /** Returns what the VM's host has reported for its present run. */
+    VmMobility mobilityOf(VmRecord record) {
+        return MobilityNote.parse(notes(VmNote.MOBILITY).getOrDefault(record.vm(), ""), record.assignment());
+    }
+
+    /** Like {@link #note}, for a command, which is answered once its edit is durable. Returns whether the note is new. */
+    boolean editNote(VmNote kind, VmId vm, String text) {
+        boolean differs = !text.equals(notes(kind).getOrDefault(vm, ""));
+        note(kind, vm, text);
+        changeIf(differs);
+        return differs;
     }
 
     /** Notes a move that has no permit yet, or cancels it if the host is -1. Plans count on its room. */

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 final class Returns {
     private static final long RETRY_NANOS = 15_000_000_000L;
 
-    /** After this many failed migrations, a VM stays where it is. */
+    /** After this many failed migrations, a VM stays where it is until an operator acts. */
     private static final int MOST_FAILURES = 3;
 
     /** @param keptAway the VMs whose return would break a target */
@@ -89,7 +89,10 @@ final class Returns {
 
     /** Whether the VM's home can take it, so that no other preferred host should. */
     boolean isResponsibleFor(VmRecord record, RecoveryView view) {
-        return table.homeOf(record) >= 0 && homes.areReturnedTo() && model.isTarget(table.homeOf(record), view);
+        return table.homeOf(record) >= 0
+                && homes.areReturnedTo()
+                && !table.isReturnGivenUp(record)
+                && model.isTarget(table.homeOf(record), view);
     }
 
     void advance(RecoveryView view, RecoveryActions actions) {
@@ -164,7 +167,7 @@ final class Returns {
                 && assignmentFacts.claim(claimer, record.vm(), view).state() == ClaimState.RUNNING;
     }
 
-    /** Judges the VM's last move once it has ended, and returns whether the VM has no home to go to any more. */
+    /** Judges the VM's last move once it has ended, and returns whether there is nothing more to try. */
     private boolean isOver(VmRecord record, Attempt attempt, RecoveryView view) {
         if (record == null) {
             return true;
@@ -180,7 +183,8 @@ final class Returns {
                 if (model.isTarget(move.host(), view)
                         && !assignmentFacts.wasBusy(record, move, view)
                         && ++attempt.failures >= MOST_FAILURES) {
-                    homes.forget(record.vm());
+                    homes.giveUp(record);
+                    return true;
                 }
             }
             attempt.source = null;

@@ -1,5 +1,7 @@
 package dev.liveset.recovery.moves;
 
+import dev.liveset.HostSet;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Permit;
@@ -14,6 +16,9 @@ import java.util.regex.Pattern;
  * the permit that it belongs to.
  */
 public final class Moves {
+    /** The key of the note on a return that was given up. */
+    public static final String GIVEN_UP = "given-up";
+
     private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 
     private Moves() {}
@@ -48,6 +53,29 @@ public final class Moves {
 
     public static int home(String note) {
         return host(note);
+    }
+
+    /** Whether the VM's rules no longer let it stay on that host. */
+    public static boolean belongsElsewhere(VmRecord vm, int home) {
+        Attributes settings = vm.attributes();
+        return !HostSet.contains(vm.allowedHosts(), home)
+                || settings.isSet(Attribute.FAILBACK)
+                        && settings.isSet(Attribute.PREFER)
+                        && !HostSet.contains(settings.hosts(Attribute.PREFER), home);
+    }
+
+    /** Whether the VM has room at its {@link #home}, but its return would break a target. */
+    public static boolean isKeptAway(VmRecord vm) {
+        return !vm.attributes().get(Attributes.KEPT_AWAY).isEmpty();
+    }
+
+    /** Whether the pool has stopped trying to migrate the VM from its present host to its {@link #home}. */
+    public static boolean isReturnGivenUp(VmRecord vm) {
+        return isReturnGivenUp(vm, home(vm), vm.attributes().get(GIVEN_UP));
+    }
+
+    public static boolean isReturnGivenUp(VmRecord vm, int home, String note) {
+        return home >= 0 && vm.assignment() != null && hostFor(vm.assignment(), note) == home;
     }
 
     /**

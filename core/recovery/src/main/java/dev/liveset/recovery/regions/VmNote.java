@@ -2,6 +2,8 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.MobilityNote;
+import dev.liveset.recovery.moves.Moves;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
@@ -14,7 +16,11 @@ public enum VmNote {
     /** The index of the host that the VM had to leave for a maintenance or a reboot. */
     HOME(Attributes.HOME),
     /** The VM's home has room for it, but its return would break a target. */
-    KEPT_AWAY(Attributes.KEPT_AWAY);
+    KEPT_AWAY(Attributes.KEPT_AWAY),
+    /** The VM's migration to its home has failed too often to be tried again without a command. */
+    GIVEN_UP(Moves.GIVEN_UP),
+    /** What the VM's host has against migrating it. */
+    MOBILITY(MobilityNote.KEY);
 
     private final String prefix;
 

@@ -97,6 +97,15 @@ public final class VerbCommand implements Callable<Integer> {
         ParseResult parsed = spec.commandLine().getParseResult();
         List<String> words = new ArrayList<>(verb.words());
         words.addAll(List.of(parsed.matchedPositionalValue(0, new String[0])));
+        if (parsed.hasMatchedOption(Flag.DRY_RUN.option())) {
+            // A daemon of an older release would ignore the option, but does not know this command.
+            words.set(1, Verb.HOST_PLAN.words().get(1));
+            return host.ask(request(
+                    words,
+                    parsed.hasMatchedOption(Flag.ANYWAY.option())
+                            ? Map.of(Flag.ANYWAY, Flag.ANYWAY.word())
+                            : Map.of()));
+        }
         Verb typed = Verb.of(words).orElseThrow();
         if (!typed.takes(words.size() - typed.words().size())) {
             throw new ParameterException(spec.commandLine(), "Usage: liveset " + typed.usage());

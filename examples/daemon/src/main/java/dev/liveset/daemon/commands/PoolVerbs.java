@@ -7,6 +7,7 @@ import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
 import dev.liveset.member.RebalancePlan;
 import dev.liveset.member.Setting;
 import dev.liveset.member.VmView;
@@ -22,6 +23,9 @@ import java.util.stream.Collectors;
 /** Answers the commands for the whole pool. */
 final class PoolVerbs {
     private static final String AS_GIVEN = "as in the configuration file";
+
+    /** A line of progress gives the reasons of this many VMs. */
+    private static final int MOST_REASONS = 5;
 
     private PoolVerbs() {}
 
@@ -174,6 +178,15 @@ final class PoolVerbs {
                 view.knowsVmStates()
                         ? running + " of " + TextTable.count(view.vms().size(), "VM") + " running"
                         : "the statefile is not responding");
-        return call.done(String.join("; ", parts));
+        String reasons = view.vms().stream()
+                .flatMap(vm -> vm
+                        .whyNotMoved()
+                        .filter(why -> why.code() != Problem.Code.VM_MOVE_PENDING)
+                        .or(() -> vm.whyNotRunning().filter(Problem::isAlert))
+                        .stream())
+                .limit(MOST_REASONS)
+                .map(Problem::message)
+                .collect(Collectors.joining(" "));
+        return call.done(String.join("; ", parts) + (reasons.isEmpty() ? "" : ". " + reasons));
     }
 }

@@ -11,6 +11,7 @@ public enum Flag {
             "--apply",
             "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
     ANYWAY("--anyway", "This once, go ahead although the pool then misses its failure target."),
+    DRY_RUN("--dry-run", "Only show what would happen to each VM. With several hosts, each is emptied in turn."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
     EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
     FOR_REBOOT(

@@ -32,6 +32,9 @@ public record Request(List<String> options, List<String> words) {
     /** Returns the words after the command, without flags. Throws {@link LivesetException} if they do not fit it. */
     public List<String> arguments() {
         Verb verb = verb();
+        if (has(Flag.DRY_RUN) && verb != Verb.HOST_MAINTENANCE) {
+            throw invalid("--dry-run works only with host maintenance.");
+        }
         List<String> arguments = new ArrayList<>(words.subList(verb.words().size(), words.size()));
         Stream.of(Flag.EVACUATE, Flag.FOR_REBOOT)
                 .filter(verb::has)

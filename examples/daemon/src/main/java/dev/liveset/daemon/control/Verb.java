@@ -105,10 +105,13 @@ public enum Verb {
               liveset host replace gamma epsilon 10.0.0.5:21694
               liveset host replace gamma 10.0.0.9:21694"""),
     HOST_MAINTENANCE(
-            Needs.NOTHING, "host maintenance [--anyway] [--reach] [HOST]", """
+            Needs.NOTHING,
+            "host maintenance [--anyway] [--dry-run] [--reach] [HOST]",
+            """
             Migrates a host's VMs to other hosts and takes it out of the pool until 'liveset host on'.
             Works from any host, even if the named host is down. The default is the local host.
-            Refused if the pool would miss a target that you have set, unless --anyway is given.""", "host-evacuate " + Xe.ANY_HOST),
+            Refused if the pool would miss a target that you have set, unless --anyway is given.""",
+            "host-evacuate " + Xe.ANY_HOST),
     HOST_OFF(Needs.NOTHING, "host off [--evacuate] [--for-reboot] [--anyway] [--reach] [HOST]", """
             Takes a host out of the pool until 'liveset host on', so that its machine can be switched off.
             The default is the local host. Refused while it runs VMs, unless --evacuate or --for-reboot is given."""),
@@ -164,6 +167,7 @@ public enum Verb {
     VM_RELEASE(Needs.VMS, "vm release VM", ""),
     VM_IMPORT(Needs.VMS, "vm import-list FILE [LINE]...", ""),
     HOST_DRAIN(Needs.POOL, "host drain HOST", ""),
+    HOST_PLAN(Needs.VMS, "host plan-maintenance [--anyway] [HOST]...", ""),
     HOST_NAME(Needs.POOL, "host name", ""),
     HOST_NAMES(Needs.POOL, "host names", ""),
     HOST_HERE(Needs.NOTHING, "host here [HOST]", ""),

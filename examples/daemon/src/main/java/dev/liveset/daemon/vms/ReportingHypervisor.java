@@ -5,6 +5,7 @@ import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmDefinition;
+import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
@@ -74,6 +75,11 @@ public final class ReportingHypervisor implements Hypervisor {
     @Override
     public Optional<VmDefinition> inspect(VmRecord vm) throws Exception {
         return delegate.inspect(vm);
+    }
+
+    @Override
+    public Optional<VmMobility> inspectMove(VmRecord vm) throws Exception {
+        return delegate.inspectMove(vm);
     }
 
     @Override
