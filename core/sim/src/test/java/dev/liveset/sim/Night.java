@@ -16,14 +16,12 @@ import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * One patch night on the shipped defaults. Each host in turn is emptied, by a maintenance or by a plain reboot, and
@@ -111,24 +109,7 @@ final class Night {
         kit.eachHost(
                 (host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), NightPool.HOST_GIB * 1024L)
                         .journalListener(judge::onEvent));
-        PoolOperations operations = kit.member("h1").operations();
-        for (TestHost host : kit.hosts()) {
-            List<CompletableFuture<CommandResult>> results = new ArrayList<>();
-            for (Guest guest : plan.guests()) {
-                if (guest.home() == kit.hosts().indexOf(host)) {
-                    kit.world().log().nameVm(VmId.of(guest.id()), guest.name());
-                    kit.world().log().add(-1, guest::toString);
-                    results.add(operations.add(guest.id(), guest.name(), guest.gib() * 1024L, guest.settings()));
-                    results.add(operations.start(guest.id(), host.id()).written());
-                }
-            }
-            results.forEach(result -> kit.await(result).orThrow());
-        }
-        kit.runUntil(() -> kit.runningCount() == plan.guests().size());
-        kit.play("migration-time " + migrationSeconds * 1000).run(Duration.ofSeconds(5));
-        kit.world()
-                .showTo(Stream.concat(kit.world().checkers().stream(), Stream.of(judge))
-                        .toList());
+        judge.startGuests(kit, migrationSeconds);
     }
 
     private void checkMove(VmMove move) throws IOException {

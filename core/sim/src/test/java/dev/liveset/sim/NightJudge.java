@@ -2,13 +2,16 @@ package dev.liveset.sim;
 
 import dev.liveset.VmId;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.NightPool.Guest;
 import dev.liveset.sim.NightPool.Kind;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import dev.liveset.sim.world.VmInstance;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Compares what happens to the guests in a patch night with what is needed, and with what the journal says. */
 final class NightJudge extends Checker {
@@ -35,6 +40,28 @@ final class NightJudge extends Checker {
     NightJudge(SimPool pool, NightPool plan) {
         super(pool);
         this.plan = plan;
+    }
+
+    /** Starts each guest on its home, and watches from then on. */
+    void startGuests(TestPool kit, int migrationSeconds) {
+        PoolOperations operations = kit.member("h1").operations();
+        for (TestHost host : kit.hosts()) {
+            List<CompletableFuture<CommandResult>> results = new ArrayList<>();
+            for (Guest guest : plan.guests()) {
+                if (guest.home() == kit.hosts().indexOf(host)) {
+                    kit.world().log().nameVm(VmId.of(guest.id()), guest.name());
+                    kit.world().log().add(-1, guest::toString);
+                    results.add(operations.add(guest.id(), guest.name(), guest.gib() * 1024L, guest.settings()));
+                    results.add(operations.start(guest.id(), host.id()).written());
+                }
+            }
+            results.forEach(result -> kit.await(result).orThrow());
+        }
+        kit.runUntil(() -> kit.runningCount() == plan.guests().size());
+        kit.play("migration-time " + migrationSeconds * 1000).run(Duration.ofSeconds(5));
+        kit.world()
+                .showTo(Stream.concat(kit.world().checkers().stream(), Stream.of(this))
+                        .toList());
     }
 
     @Override

@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,22 +27,56 @@ class NightsTest {
         play(true);
     }
 
+    @Test
+    void shouldDoToEachVmWhatThePlanHasSaid() {
+        update(false);
+    }
+
+    @Test
+    void shouldStopAtAHostThatTakesNoVmsAndNameTheCause() {
+        update(true);
+    }
+
     /** In this night, the master records a migration at the moment at which it leaves. */
     @Test
     void shouldRecordTheLastMigrationOfALeavingMasterOnce() {
         assertEquals(List.of(), new Night(772070281).play(false).harms());
     }
 
+    private static long[] seeds(String usual) {
+        String[] range = System.getProperty("liveset.nights", usual).split("-", 2);
+        return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))
+                .toArray();
+    }
+
+    private static void update(boolean withDamage) {
+        long[] seeds = seeds("1-4");
+        List<String> failures = new ArrayList<>();
+        Map<String, Integer> counts = new TreeMap<>();
+        for (long seed : seeds) {
+            UpdateNight.Result night = new UpdateNight(seed).play(withDamage);
+            if (seeds.length == 1) {
+                night.log().forEach(System.out::println);
+            }
+            if (!night.harms().isEmpty()) {
+                failures.add("Night " + seed + " (" + night.title() + "): " + Words.few(night.harms()));
+            }
+            night.counts().forEach((what, count) -> counts.merge(what, count, Integer::sum));
+        }
+        System.out.println("failed=" + failures.size() + " " + counts);
+        assertTrue(failures.isEmpty(), String.join("\n", failures));
+    }
+
     private static void play(boolean withDeath) {
-        String[] range = System.getProperty("liveset.nights", "1-8").split("-", 2);
+        long[] seeds = seeds("1-8");
         List<String> failures = new ArrayList<>();
         DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
         long vms = 0;
         long atHome = 0;
         int skipped = 0;
-        for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
+        for (long seed : seeds) {
             Night.Result night = new Night(seed).play(withDeath);
-            if (range.length == 1) {
+            if (seeds.length == 1) {
                 night.log().forEach(System.out::println);
             }
             if (!night.harms().isEmpty()) {
