@@ -23,6 +23,7 @@ final class PlannedWork {
     static final long LONGEST_BOOT_MILLIS = TimeUnit.MINUTES.toMillis(15);
     private static final long LONGEST_JOIN_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final long LONGEST_ASSIGNMENT_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long LONGEST_ELECTION_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     /** A VM that is down for one of these reasons may only lack a host that is away. */
     private static final Set<Code> WITHOUT_PLACE =
@@ -123,6 +124,12 @@ final class PlannedWork {
         return switch (problem.code()) {
             case HOST_SUSPENDED -> isOfAwayHost;
             case HOST_JOINING -> isOfAwayHost && ageMillis(problem) < LONGEST_JOIN_MILLIS;
+            // A VM ran on while its host was suspended, and that host is coming back.
+            case VM_STATE_UNKNOWN ->
+                isOfAwayHost
+                        && !problem.host().flatMap(view::host).orElseThrow().isLive()
+                        && ageMillis(problem) < LONGEST_JOIN_MILLIS;
+            case NO_MASTER -> explainsElection() && ageMillis(problem) < LONGEST_ELECTION_MILLIS;
             case OVERCOMMITTED -> explainsShortfall();
             // The risk is there whenever a host is out. One that is overdue has an alert of its own.
             case OUTAGE_NOT_TOLERATED ->
@@ -139,6 +146,17 @@ final class PlannedWork {
     private long ageMillis(Problem problem) {
         return Math.max(
                 0, seen.nowMillis() - problem.since().map(Instant::toEpochMilli).orElse(seen.nowMillis()));
+    }
+
+    /** A master steps down when it leaves, and when a change of the pool replaces every host's agent. */
+    private boolean explainsElection() {
+        boolean isChanging = picture.pool().edition().isUnderWay()
+                || seen.nowMillis() - seen.millis(Observations.Change.AGENT) < LONGEST_ELECTION_MILLIS;
+        return (isChanging || !away.isEmpty())
+                && view.hasStatefileAccess()
+                && view.hosts().stream()
+                        .noneMatch(
+                                host -> of(host) == Presence.FAILED || host.state() == HostView.State.NOT_RESPONDING);
     }
 
     /** Whether the pool misses a target that nobody has chosen, and only until the work is done. */

@@ -353,6 +353,12 @@ final class PoolPicture {
                 && !isLate(heartbeatAgeMillis(host), pool.timings().heartbeatIntervalNanos());
     }
 
+    /** Like {@link #isJoining}, but also for a host that counts as excluded until it has joined. */
+    boolean isRunningOutside(int host) {
+        int age = heartbeatAgeMillis(host);
+        return !isIn(host) && age >= 0 && !isLate(age, pool.timings().heartbeatIntervalNanos());
+    }
+
     /** Whether the host takes no new VMs because it is cordoned, unresponsive, or degraded while another is not. */
     boolean refusesVms(int host) {
         return isClosed(host)
@@ -463,6 +469,9 @@ final class PoolPicture {
                     ? VmState.STARTS
                     : error(CallError.ofStop(claim.vm()), host).isPresent() ? VmState.STOPS : here;
         }
+        if (here == VmState.UNCLEAR && isIn(host) && awaitsArrival(vm.record, claim)) {
+            here = VmState.MOVES;
+        }
         boolean isUnlisted =
                 claim.state() == ClaimState.CLAIMED && fitness(host).unresponsive();
         if (isUnlisted || here != VmState.RUNS && cannotRecord(host)) {
@@ -480,6 +489,19 @@ final class PoolPicture {
                 ? vm.state == VmState.DOWN && (isIn(host) || isSuspended(host))
                 : isFirst || here.compareTo(vm.state) < 0;
         return counts ? new Vm(vm.record, here, host, claim) : vm;
+    }
+
+    /** The source of a migration keeps its claim in doubt until a destination that works has reported the VM. */
+    private boolean awaitsArrival(VmRecord vm, Claim claim) {
+        if (claim.state() != ClaimState.UNKNOWN || !MoveStage.of(vm).hasPermit()) {
+            return false;
+        }
+        int to = vm.move().host();
+        return (claim.explainsMigration() || claim.migration() == Claim.Migration.UNRESOLVED)
+                && claim.permit().host() != to
+                && isIn(to)
+                && !cannotRecord(to)
+                && !fitness(to).unresponsive();
     }
 
     private static VmState stateOf(VmRecord vm, ClaimState state) {

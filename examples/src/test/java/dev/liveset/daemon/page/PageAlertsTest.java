@@ -91,7 +91,7 @@ class PageAlertsTest {
         assertOne("h3 is not responding.");
         phase = Phase.STARTED;
         liveset = heard;
-        assertOne("h3 stopped responding: ");
+        assertOne("h3 stopped responding on both");
         excluded = HostSet.of(2);
         assertEquals(List.of(), alerts());
     }

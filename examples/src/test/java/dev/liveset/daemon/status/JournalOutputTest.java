@@ -54,6 +54,7 @@ class JournalOutputTest {
         pool.play("fail-all-storage for 30").run(Duration.ofSeconds(25));
         Member member = pool.member("h2");
         List<String> lines = new ArrayList<>();
+        assertTrue(why("h1", null).text(true, false).contains("On h2: Problem: This host cannot access"));
 
         new AlertWatch(member, new AlertProgram(null, any -> {}), root, lines::add)
                 .deliver(() -> pool.await(member.view()));

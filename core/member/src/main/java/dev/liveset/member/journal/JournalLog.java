@@ -29,7 +29,7 @@ public final class JournalLog {
     private static final int MOST_OF_A_SUBJECT = 50;
 
     /** Stamps and positions follow the wall clock, so they still grow after the files were lost. */
-    private static final long PER_MILLI = 1_000;
+    static final long PER_MILLI = 1_000;
 
     private static final long GAP_MILLIS = 1_000;
 

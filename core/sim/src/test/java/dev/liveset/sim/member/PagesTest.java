@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.TimingPresets;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
+import dev.liveset.sim.TestHost;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Planned work that goes as ordered pages nobody, and everything else does. */
 @Tag("slow")
@@ -172,6 +177,55 @@ class PagesTest extends ShippedPool {
 
         pool.run(Duration.ofMinutes(8));
         assertEquals(List.of(Code.VM_NEEDS_ABSENT_HOST), pages());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h1, 1", "h3, 1", "h3, 20", "h3, 60"})
+    void shouldPageOnceForAHostThatFailsHoweverSoonItIsBack(String host, int seconds) {
+        begin(3);
+        start("db", 4, host);
+        pool.play("power-off " + host + " for " + seconds);
+        pass(200);
+
+        assertEquals(1, Collections.frequency(pages(), Code.HOST_FAILED), pages()::toString);
+        assertEquals(List.of(), pool.journal().openProblems());
+    }
+
+    @Test
+    void shouldPageOnceForABlackoutAndNotAtAllIfThePoolWasOff() {
+        begin(3);
+        start("db", 4, "h2");
+        done(operations().poolOff());
+        pass(20);
+        pool.play("power-off-together all for 30");
+        pass(150);
+        assertEquals(List.of(), pages());
+
+        done(operations().poolOn());
+        pass(20);
+        pool.play("power-off-together all for 30");
+        pass(150);
+        assertEquals(List.of(Code.POOL_WAS_DOWN), pages());
+    }
+
+    @Test
+    void shouldPageNobodyAndReportNoCrashForChangesOfThePool() {
+        begin(3).spareMachines(1);
+        start("db", 4, "h2");
+        pool.await(pool.member("h1").change(now -> now.withTimings(TimingPresets.patient())));
+        pass(40);
+        TestHost added = pool.newMachine();
+        pool.await(pool.member("h1").admit(added.id(), added.name()));
+        pool.play("power-on " + added.name());
+        pass(120);
+
+        assertEquals(List.of(), pages());
+        assertEquals(
+                List.of(),
+                pool.journal().history().stream()
+                        .filter(event -> event.type() == JournalEvent.Type.HOST_FAILED
+                                || event.message().contains("came back after"))
+                        .toList());
     }
 
     @Test

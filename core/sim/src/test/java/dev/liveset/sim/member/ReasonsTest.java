@@ -65,7 +65,7 @@ class ReasonsTest extends ShippedPool {
         pass(18);
 
         Problem lost = listed(Code.HOST_LOST_STATEFILE).get(0);
-        assertTrue(lost.advice().startsWith("It still works on h2, h3, so check h1's path"), lost::toString);
+        assertTrue(lost.advice().startsWith("It kept working on h2, h3, so check h1's path"), lost::toString);
     }
 
     @Test
@@ -169,6 +169,68 @@ class ReasonsTest extends ShippedPool {
                 keys == 2,
                 pool.journal().history().stream()
                         .anyMatch(event -> event.message().contains(" key")));
+    }
+
+    /** Looks from h1 ten times a second. */
+    private void assertNeverListed(int seconds, Code... codes) {
+        for (int look = 0; look < 10 * seconds; look++) {
+            pool.run(Duration.ofMillis(100));
+            List<Problem> problems = view().problems();
+            assertTrue(problems.stream().noneMatch(one -> List.of(codes).contains(one.code())), problems::toString);
+        }
+    }
+
+    @Test
+    void shouldNotLoseSightOfAVmAtTheEndOfItsMigration() {
+        begin(3);
+        start("db", 4, "h2");
+        for (String to : List.of("h3", "h2", "h1", "h3")) {
+            var moved = operations().migrate(vms.get("db"), id(to)).done();
+            assertNeverListed(6, Code.VM_STATE_UNKNOWN);
+            done(moved);
+        }
+    }
+
+    @Test
+    void shouldNotAskWhetherAHostIsOffWhileItResumes() {
+        begin(3);
+        start("db", 4, "h2");
+        pool.await(pool.member("h2").suspend());
+        pass(20);
+        pool.play("power-on h2");
+
+        assertNeverListed(8, Code.VM_ON_UNFENCED_HOST, Code.HOST_NOT_FENCED, Code.HOST_UNARMED);
+    }
+
+    @Test
+    void shouldNotMissAWatchdogThatIsOnlyStoppingOrStarting() {
+        begin(3);
+        start("db", 4, "h3");
+        pool.play("reboot h3");
+        assertNeverListed(20, Code.HOST_UNARMED);
+        done(operations().enableHa(false));
+        pass(10);
+        var unused = operations().enableHa(true);
+        assertNeverListed(10, Code.HOST_UNARMED);
+
+        done(operations().enableHa(false));
+        pass(10);
+        pool.play("lose-watchdog h2 for 100");
+        unused = operations().enableHa(true);
+        pass(40);
+        assertTrue(pages().contains(Code.HOST_UNARMED), pages()::toString);
+    }
+
+    @Test
+    void shouldNotSayThatCordonedHostsLackMemory() {
+        begin(2);
+        start("db", 4, "h2");
+        done(operations().cordon(id("h1")));
+        pool.play("power-off h2");
+        pass(40);
+
+        String said = pool.journal().history(vms.get("db")).toString();
+        assertTrue(said.contains("no host that may run it takes VMs now") && !said.contains("lacks"), said);
     }
 
     @Test
