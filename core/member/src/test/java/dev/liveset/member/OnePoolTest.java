@@ -90,6 +90,31 @@ class OnePoolTest {
         assertFalse(lab.view().join().haEnabled());
     }
 
+    private static boolean warnsOfHa(Member member) {
+        return member.view().join().problems().stream().anyMatch(problem -> problem.code() == Problem.Code.HA_NEVER_ON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWarnOfProtectedVmsUntilAnOperatorHasDecidedOnHa(boolean isTurnedOn, @TempDir Path root) {
+        try (Member member = new TestMachine(root, "h", new UUID(2, 2))
+                .builder()
+                .createIfMissing("new", TestMachine.TIMINGS, 20)
+                .join()
+                .join()) {
+            member.operations()
+                    .add(UUID.randomUUID(), "scratch", 1, Map.of("protection", "none"))
+                    .join()
+                    .orThrow();
+            assertFalse(warnsOfHa(member));
+            add(member, UUID.randomUUID()).orThrow();
+            assertTrue(warnsOfHa(member));
+
+            member.operations().enableHa(isTurnedOn).join().orThrow();
+            assertFalse(warnsOfHa(member));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotFollowItsOnlyHostIntoAnotherPool(boolean hasSameName) {

@@ -85,7 +85,7 @@ class StatusFormatterTest {
     }
 
     private PoolStatus status() {
-        PoolTable table = new PoolTable(64, 9, haEnabled, target, List.of(), vms, false, intent);
+        PoolTable table = new PoolTable(64, 9, haEnabled, target, List.of(), vms, !haEnabled, intent);
         return new PoolStatus(
                 0,
                 Phase.STARTED,

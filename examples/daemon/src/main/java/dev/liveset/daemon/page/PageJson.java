@@ -126,7 +126,9 @@ final class PageJson {
 
     static List<Alert> alerts(PoolView view) {
         List<Alert> alerts = new ArrayList<>();
-        if (view.isOnline() && !view.haEnabled()) {
+        if (view.isOnline()
+                && !view.haEnabled()
+                && view.problems().stream().noneMatch(problem -> problem.code() == Problem.Code.HA_NEVER_ON)) {
             alerts.add(new Alert(Severity.WARNING, StatusFormatter.HA_OFF));
         }
         if (view.problems().isEmpty()) {
