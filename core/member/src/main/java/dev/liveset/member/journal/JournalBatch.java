@@ -40,7 +40,7 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
         List<Positioned> fresh = new ArrayList<>();
         for (Positioned event : log.stored(0)) {
             JournalEntry entry = event.entry();
-            if (entry.author() != JournalEntry.LOCAL) {
+            if (entry.author() != JournalEntry.LOCAL && entry.stamp() <= end.stampOf(entry.author())) {
                 (entry.stamp() > cursor.stampOf(entry.author()) ? fresh : had).add(event);
             }
         }

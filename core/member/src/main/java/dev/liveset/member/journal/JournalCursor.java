@@ -26,7 +26,7 @@ public record JournalCursor(String generation, Map<Integer, Long> stamps) {
     /** Returns the cursor of a reader that has had all of this log. */
     public static JournalCursor atEndOf(JournalLog log, String generation) {
         Map<Integer, Long> newest = new TreeMap<>();
-        long[] all = log.stamps();
+        long[] all = log.readableStamps();
         for (int author = 0; author < all.length; author++) {
             if (all[author] > 0) {
                 newest.put(author, all[author]);

@@ -4,7 +4,6 @@ import dev.liveset.HostSet;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalEntry.Field;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,6 +42,17 @@ public final class JournalLog {
     private final Map<Integer, NavigableMap<Long, JournalEntry>> byAuthor = new TreeMap<>();
     private final Map<String, JournalEntry> byTopic = new LinkedHashMap<>();
     private final long[] stamps = new long[HostSet.MAX_HOSTS];
+
+    /**
+     * For each author with entries that this log has skipped, the newest of those. Until they are copied, the author's
+     * stamp stays before them. A host skips its own if it records before it has them back from the others: after a power
+     * cut, or as a new machine in another one's place.
+     */
+    private final Map<Integer, Long> skipped = new HashMap<>();
+
+    /** This host's stamp before its first new entry, until it has compared its log with another. Null from then on. */
+    private Map<Integer, Long> beforeComparing = new HashMap<>();
+
     private long droppedPosition;
     private long gapMillis = -GAP_MILLIS;
     private int trimSize = CAPACITY + SLACK;
@@ -51,11 +61,52 @@ public final class JournalLog {
 
     /** Adds an entry of this host. */
     public synchronized void record(int self, JournalEntry draft, long nowMillis) {
-        long stamp = Math.max(nowMillis * PER_MILLI, Arrays.stream(stamps).max().orElseThrow() + 1);
-        append(
-                draft.stamped(self, stamp, self == JournalEntry.LOCAL ? 0 : stamps[self])
-                        .fitted(),
-                nowMillis);
+        long highest =
+                byAuthor.keySet().stream().mapToLong(this::newestOf).max().orElse(0);
+        long stamp = Math.max(nowMillis * PER_MILLI, highest + 1);
+        if (beforeComparing != null && self != JournalEntry.LOCAL) {
+            beforeComparing.putIfAbsent(self, stamps[self]);
+        }
+        append(draft.stamped(self, stamp, newestOf(self)).fitted(), nowMillis);
+    }
+
+    private long newestOf(int author) {
+        NavigableMap<Long, JournalEntry> entries = byAuthor.get(author);
+        return entries == null ? 0 : entries.lastKey();
+    }
+
+    /** Finds the entries that this log has skipped, from the stamps of another host. Returns whether it has found any. */
+    synchronized boolean findSkipped(long[] theirs) {
+        boolean hasFound = false;
+        for (var entries : byAuthor.entrySet()) {
+            int author = entries.getKey();
+            long stamp = theirs[author];
+            var next = entries.getValue().ceilingEntry(stamp);
+            if (next == null || next.getKey() == stamp || next.getValue().previous() >= stamp) {
+                continue;
+            }
+            Long known = skipped.get(author);
+            if (known == null) {
+                stamps[author] = Objects.requireNonNullElse(entries.getValue().floorKey(stamp), 0L);
+            } else if (stamp <= known
+                    || !next.getKey().equals(entries.getValue().higherKey(known))) {
+                continue; // One stretch of an author's entries is copied at a time.
+            }
+            skipped.put(author, stamp);
+            hasFound = true;
+        }
+        return hasFound;
+    }
+
+    synchronized boolean hasSkipped() {
+        return !skipped.isEmpty();
+    }
+
+    /** This host has all that the others would give it, so nothing is held back any longer. */
+    synchronized void onCaughtUp() {
+        skipped.keySet().forEach(author -> stamps[author] = newestOf(author));
+        skipped.clear();
+        beforeComparing = null;
     }
 
     /**
@@ -67,6 +118,9 @@ public final class JournalLog {
         long known = stamps[entry.author()];
         if (base > known || entry.stamp() <= known) {
             return false;
+        }
+        if (skipped.containsKey(entry.author()) && entry.stamp() > skipped.get(entry.author())) {
+            return false; // This log may have it. Otherwise it comes again when the skipped entries are in.
         }
         if (entry.previous() > known) {
             noteLoss(nowMillis);
@@ -108,7 +162,13 @@ public final class JournalLog {
         }
         if (entry.author() != JournalEntry.LOCAL) {
             byAuthor.computeIfAbsent(entry.author(), any -> new TreeMap<>()).put(entry.stamp(), entry);
-            stamps[entry.author()] = entry.stamp();
+            skipped.remove(entry.author(), entry.stamp());
+            Long awaited = skipped.get(entry.author());
+            if (awaited == null) {
+                stamps[entry.author()] = newestOf(entry.author());
+            } else if (entry.stamp() < awaited) {
+                stamps[entry.author()] = entry.stamp();
+            }
         }
         history = null;
     }
@@ -143,7 +203,7 @@ public final class JournalLog {
 
     /** Without an author's newest entry, another host could never reach this one's {@link #stamps}. */
     private boolean mustStay(JournalEntry entry) {
-        return entry.author() != JournalEntry.LOCAL && stamps[entry.author()] == entry.stamp()
+        return entry.author() != JournalEntry.LOCAL && entry.stamp() >= stamps[entry.author()]
                 || !entry.endsTopic() && entry.equals(byTopic.get(entry.topic()));
     }
 
@@ -234,6 +294,15 @@ public final class JournalLog {
     /** Returns the newest stamp of each author. */
     synchronized long[] stamps() {
         return stamps.clone();
+    }
+
+    /** Returns how far a cursor may advance. It must not pass entries that may turn out to have been skipped. */
+    synchronized long[] readableStamps() {
+        long[] readable = stamps();
+        if (beforeComparing != null) {
+            beforeComparing.forEach((author, stamp) -> readable[author] = Math.min(readable[author], stamp));
+        }
+        return readable;
     }
 
     /** Returns the oldest entry that a host with these stamps lacks, or null. */

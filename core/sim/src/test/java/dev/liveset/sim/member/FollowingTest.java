@@ -13,12 +13,14 @@ import dev.liveset.member.PoolView;
 import dev.liveset.member.ViewWatch;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
@@ -75,6 +77,30 @@ class FollowingTest {
         pool.startVm("after-the-close", "h3");
         pass(10);
         assertEquals(had, copy.size());
+    }
+
+    @Test
+    void shouldGetTheEventsOfAReplacedMachineFromItsSuccessor() {
+        pool.eachHost((host, member) -> member.customize(agent -> agent.warning("A warning before the join.")));
+        TestHost replaced = pool.host(pool.start().member("h2").master().orElseThrow());
+        TestHost other = pool.hosts().stream()
+                .filter(host -> !host.equals(replaced))
+                .findFirst()
+                .orElseThrow();
+        UUID vm = pool.startVm("db", replaced.name());
+        pass(5);
+        replaced.replaceMachine();
+        pool.runUntil(() -> pool.hostOf(vm).isPresent());
+        other.member().replace(replaced.id(), replaced.name()).join();
+
+        pool.play("power-on " + replaced).runUntil(replaced::isRunning);
+        replaced.member().journal().follow("", this::store);
+        pass(60);
+
+        assertEquals(
+                other.member().journal().history(), replaced.member().journal().history());
+        assertEquals(Set.copyOf(other.member().journal().history()), Set.copyOf(copy));
+        assertEquals(Set.copyOf(copy).size(), copy.size());
     }
 
     @Test
