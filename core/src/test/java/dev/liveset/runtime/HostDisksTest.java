@@ -166,6 +166,21 @@ class HostDisksTest {
     }
 
     @Test
+    void shouldNotTurnWhileAMemberTriesACopyOfTheNewDisk() throws IOException {
+        HostDisks disks = disks(steps.get(0));
+        write(disks.statefile(), 2);
+        try (StatefileStore member = new StatefileStore(new PoolCodec(pool, 2), 7, former)) {
+            member.rewriteSection(former, 101, 1);
+            IOException e = assertThrows(IOException.class, () -> disks.prepare(turned, 0b101, 0b001));
+            assertTrue(e.getMessage().contains("does not show what h3 writes"), e::getMessage);
+
+            member.rewriteSection(disks.statefile(), 101, 1);
+        }
+        boolean unused = disks.prepare(turned, 0b101, 0b001);
+        assertTrue(disks.prepare(turned, 0b101, 0b001));
+    }
+
+    @Test
     void shouldRefuseANewDiskThatWasFormattedForOtherVms() throws IOException {
         Edition mirrored = steps.get(0).edition();
         disks(pool).checkNew(mirrored);
