@@ -54,12 +54,12 @@ class DiskAgreementTest {
     }
 
     @Test
-    void shouldFollowASingleMemberOnlyIfItCanVouchForTheDisk() {
-        disk.section[1].currentLiveset = 0b111;
+    void shouldFollowASingleHostOnlyIfItIsAMemberThatUsesTheDisk() {
         echoes[1] = Arrays.stream(marks).sum() | HAS_AGREED;
+        assertFalse(usesDiskAfterEchoesOf());
 
-        assertFalse(usesDiskIfVouching(0b101));
-        assertTrue(usesDiskIfVouching(0b011));
+        disk.section[1].currentLiveset = 0b111;
+        assertTrue(usesDiskAfterEchoesOf());
     }
 
     @Test
@@ -82,11 +82,7 @@ class DiskAgreementTest {
         for (int peer : peers) {
             echoes[peer] = Arrays.stream(marks).sum() | NOT_AGREED;
         }
-        return usesDiskIfVouching(0b111);
-    }
-
-    private boolean usesDiskIfVouching(long hosts) {
-        agreement.onRead(disk, host -> marks[host], host -> echoes[host], 0b111, hosts);
+        agreement.onRead(disk, host -> marks[host], host -> echoes[host], 0b111);
         return agreement.state() == DiskAgreement.State.AGREED;
     }
 }
