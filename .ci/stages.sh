@@ -157,7 +157,7 @@ stage_nights() {
 
 stage_campaign() {
     local all=(--seed "$(first_seed)" --other-hands --strange-hosts --successors --changes --operations --guest-faults
-        --sick-parts --remounts)
+        --sick-parts --remounts --allow-rare)
     case $1 in
         xenserver | majority) simulate "${all[@]}" --policy "$1" --hosts 2-5 --schedules 1000 ;;
         large) simulate "${all[@]}" --full-hosts --hosts 16 --schedules 20 ;;

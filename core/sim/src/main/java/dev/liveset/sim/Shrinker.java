@@ -23,25 +23,37 @@ final class Shrinker {
 
     private int runs;
 
+    /** Drops large parts first, so that a failure of a few events is found well within the limit of runs. */
     Schedule shrink(Schedule failing, Violation violation) {
         Schedule shortest = failing;
-        boolean shorter = true;
-        while (shorter && runs < MOST_RUNS) {
-            shorter = false;
-            for (int i = shortest.actions().size() - 1; i >= 0 && runs < MOST_RUNS; i--) {
-                if (SETUP.contains(shortest.actions().get(i).verb())) {
-                    continue;
-                }
-                List<SimAction> fewer = new ArrayList<>(shortest.actions());
-                fewer.remove(i);
-                Schedule candidate = shortest.withActions(fewer);
-                if (stillFails(candidate, violation)) {
-                    shortest = candidate;
-                    shorter = true;
-                }
-            }
+        for (int size = events(failing).size() / 2; size > 1; size /= 2) {
+            shortest = dropParts(shortest, size, violation);
+        }
+        int before;
+        do {
+            before = shortest.actions().size();
+            shortest = dropParts(shortest, 1, violation);
+        } while (shortest.actions().size() < before);
+        return shortest;
+    }
+
+    private Schedule dropParts(Schedule failing, int size, Violation violation) {
+        Schedule shortest = failing;
+        List<SimAction> events = events(failing);
+        for (int end = events.size(); end > 0 && runs < MOST_RUNS; end -= size) {
+            List<SimAction> fewer = new ArrayList<>(shortest.actions());
+            events.subList(Math.max(0, end - size), end).forEach(fewer::remove);
+            Schedule candidate = shortest.withActions(fewer);
+            shortest = stillFails(candidate, violation) ? candidate : shortest;
         }
         return shortest;
+    }
+
+    /** Returns the faults and operations of a schedule, without its set-up. */
+    static List<SimAction> events(Schedule schedule) {
+        return schedule.actions().stream()
+                .filter(action -> !SETUP.contains(action.verb()))
+                .toList();
     }
 
     private boolean stillFails(Schedule candidate, Violation violation) {

@@ -99,7 +99,7 @@ final class Sweep {
         } else if (cost.refusedSeconds() > of.recoverySeconds()) {
             return "commands did not work: " + cost.refusedSeconds() + " s";
         }
-        return "";
+        return cost.isMoving() ? "the move did not end: not every host uses the new disk alone" : "";
     }
 
     private static boolean isWorthComparing(SweepCase of, Cost cost) {

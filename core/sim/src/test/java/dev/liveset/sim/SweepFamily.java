@@ -36,12 +36,20 @@ enum SweepFamily {
     /** Like {@link #OUTAGE_ENDS}, and every host must open the statefile again. */
     REMOUNTS(Part.STORAGE, Degrees.RECONNECTION),
     /** All mounts go stale. The last host's stays so for this long after the pool has had time to name it. */
-    FORGOTTEN_MOUNT(Part.STORAGE, Degrees.STALL);
+    FORGOTTEN_MOUNT(Part.STORAGE, Degrees.STALL),
+    /** The host loses its power this long after a move of the statefile has begun. */
+    DEATH_IN_MOVE(Part.HOST, Degrees.MOMENT),
+    CABLE_IN_MOVE(Part.CARD, Degrees.MOMENT),
+    PATH_IN_MOVE(Part.STORAGE_PATH, Degrees.MOMENT),
+    /** The name of the disk that the host only writes begins to lead to a replica. */
+    COPY_IN_MOVE(Part.STORAGE_PATH, Degrees.MOMENT),
+    REMOUNT_IN_MOVE(Part.STORAGE, Degrees.MOMENT);
 
     /** The degree of a part that has failed altogether. A dead link keeps its carrier. */
     static final double TOTAL = Double.POSITIVE_INFINITY;
 
     enum Part {
+        HOST,
         STORAGE_PATH,
         STORAGE,
         CARD,
@@ -55,7 +63,8 @@ enum SweepFamily {
         ONSET,
         SPREAD,
         RECONNECTION,
-        STALL
+        STALL,
+        MOMENT
     }
 
     private final Part part;
@@ -74,6 +83,10 @@ enum SweepFamily {
         return part != Part.STORAGE && part != Part.SWITCH;
     }
 
+    boolean movesStatefile() {
+        return degrees == Degrees.MOMENT;
+    }
+
     boolean hasTotal() {
         return degrees == Degrees.LATENCY || degrees == Degrees.LOSS;
     }
@@ -88,6 +101,7 @@ enum SweepFamily {
             case SPREAD -> times(scale, 26, 30, 60, 90);
             case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
             case STALL -> times(scale, 4, 10, 14, 18, 26, 34, 50, 120);
+            case MOMENT -> times(timings.statefileIntervalNanos() / 1e9, 5, 10, 15, 20, 25, 30, 35, 40, 45, 50, 55, 60);
         };
     }
 
@@ -111,7 +125,7 @@ enum SweepFamily {
         long both = HostSet.of(0) | HostSet.of(1);
         return switch (part) {
             case STORAGE -> HostSet.EMPTY;
-            case STORAGE_PATH -> HostSet.of(host);
+            case HOST, STORAGE_PATH -> HostSet.of(host);
             case CARD -> hosts == 2 ? both : HostSet.of(host);
             case LINK -> HostSet.of(host) | HostSet.of((host + 1) % hosts);
             case SWITCH -> hosts == 2 ? both : HostSet.EMPTY;
@@ -126,6 +140,7 @@ enum SweepFamily {
             case STALL -> of.degree() + 2 * timeout / 3;
             case STALE_MOUNT -> of.degree();
             case FORGOTTEN_MOUNT -> 3 * timeout + of.degree();
+            case REMOUNT_IN_MOVE -> of.degree() + timeout / 4;
             default -> hitsOneHost() ? 0 : seconds(of);
         };
     }
@@ -133,7 +148,7 @@ enum SweepFamily {
     /** Returns for how long the fault lasts. */
     double seconds(SweepCase of) {
         return switch (this) {
-            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, FORGOTTEN_MOUNT, STALL -> poolWideSeconds(of);
+            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, FORGOTTEN_MOUNT, STALL, REMOUNT_IN_MOVE -> poolWideSeconds(of);
             case STALE_MOUNT -> of.degree() + 2 * of.recoverySeconds();
             default -> 2 * of.recoverySeconds();
         };
@@ -166,7 +181,16 @@ enum SweepFamily {
                 yield List.of(line(0, isTotal ? "cut-link " + link : "lose-on-link " + percent + " " + link, end));
             }
             case SWITCH_LOSS -> List.of(line(0, isTotal ? "mute-switch" : "lose-packets " + percent, end));
+            case DEATH_IN_MOVE -> duringMove(of, "power-off " + host);
+            case CABLE_IN_MOVE -> duringMove(of, "cut-network " + host);
+            case PATH_IN_MOVE -> duringMove(of, fail);
+            case COPY_IN_MOVE -> duringMove(of, "mount-mirror " + host);
+            case REMOUNT_IN_MOVE -> duringMove(of, "unmount all");
         };
+    }
+
+    private List<String> duringMove(SweepCase of, String fault) {
+        return List.of("0 move-statefile 5", line(of.degree(), fault, seconds(of)));
     }
 
     /** The hosts lose the storage, and get it back, in a random order over these times. */

@@ -44,9 +44,14 @@ final class SweepRun extends Checker {
      * @param downSeconds the longest time for which one of those VMs was down, in all
      * @param refusedSeconds the longest time in which no command worked, apart from a pool-wide fault
      * @param outside the hosts that were not online when the fault ended
+     * @param isMoving whether a move of the statefile is still unfinished
      */
     record Cost(
-            String violation, List<Reset> resets, int restarts, long downSeconds, long refusedSeconds, long outside) {}
+            String violation, List<Reset> resets, int restarts, long downSeconds, long refusedSeconds, long outside, boolean isMoving) {
+        Cost(String violation, List<Reset> resets, int restarts, long downSeconds, long refusedSeconds, long outside) {
+            this(violation, resets, restarts, downSeconds, refusedSeconds, outside, false);
+        }
+    }
 
     record Reset(int host, String cause, long second) {
         @Override
@@ -118,7 +123,7 @@ final class SweepRun extends Checker {
             violation = String.valueOf(e.getMessage()).lines().findFirst().orElse(e.toString());
         }
         long down = downNanos.values().stream().max(Long::compare).orElse(0L);
-        return new Cost(violation, resets, restarts, down / SECOND, refusedNanos / SECOND, outside);
+        return new Cost(violation, resets, restarts, down / SECOND, refusedNanos / SECOND, outside, !pool.editions().isDone());
     }
 
     private void mountAsAdvised() {
@@ -157,7 +162,7 @@ final class SweepRun extends Checker {
         long doomed = repaired + 2 * of.timings().watchdogTimeoutNanos();
         long limit = doomed + (long) (of.recoverySeconds() * SECOND);
         while (now() < limit
-                && (workedNanos <= doomed || downNanos.keySet().stream().anyMatch(this::isDown))) {
+                && (workedNanos <= doomed || !pool.editions().isDone() || downNanos.keySet().stream().anyMatch(this::isDown))) {
             kit.run(LOOK);
         }
     }

@@ -70,9 +70,11 @@ public final class Convergence {
             return left > 0;
         }
         boolean isOnline = pool.hosts().stream().anyMatch(SimHost::isOnline);
+        boolean isAnyAdmitted = (meantToRun() & pool.configs().admittedHosts()) != HostSet.EMPTY
+                || pool.statefileSwap().wasRestored();
         // The first start of a pool needs all of its hosts.
         return isOnline
-                || pool.diskView().poolState() != PoolState.INIT
+                || isAnyAdmitted && pool.diskView().poolState() != PoolState.INIT
                         && pool.hosts().stream().noneMatch(this::isAwaited);
     }
 

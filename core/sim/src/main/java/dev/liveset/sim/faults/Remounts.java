@@ -18,6 +18,9 @@ public final class Remounts {
     /** The hosts and VMs of a schedule have been started by then. */
     private static final long SET_UP_NANOS = 5 * SECOND;
 
+    /** An undisturbed move is over after about this many cycles. */
+    private static final int MOVE_CYCLES = 40;
+
     private static final List<Verb> COPIES = List.of(Verb.MOUNT_REPLICA, Verb.MOUNT_FOLLOWER, Verb.MOUNT_SNAPSHOT);
 
     private final Schedule drawn;
@@ -64,6 +67,20 @@ public final class Remounts {
             for (int count = 1 + random.below(3); count > 0; count--) {
                 remount(random.between(2 * SET_UP_NANOS, drawn.endOfFaultsNanos()));
             }
+            drawn.actions().stream()
+                    .filter(action -> hosts > 1 && action.verb() == Verb.MOVE_STATEFILE)
+                    .forEach(move -> copyMirror(move.atNanos()));
+        }
+    }
+
+    /** During a move, some hosts get a replica of the disk that they only write, and may then be cut off. */
+    private void copyMirror(long moveNanos) {
+        long at = moveNanos + random.between(0, MOVE_CYCLES * timings.statefileIntervalNanos());
+        long set = random.between(1, all - 1);
+        long nanos = random.between(timeoutNanos, 12 * timeoutNanos);
+        add(at, Verb.MOUNT_MIRROR, set, nanos);
+        if (random.chance(0.5)) {
+            add(at + random.between(0, nanos / 2), Verb.SPLIT, set, nanos);
         }
     }
 

@@ -8,7 +8,7 @@ public enum Exemption {
     STORAGE_BROKE_ITS_GUARANTEES,
     /**
      * No pool needs to form without enough hosts, as when it rightly asks for one whose agent the operator stopped
-     * before it could say goodbye.
+     * before it could say goodbye, or when the only running machines are not admitted to it.
      */
     TOO_FEW_HOSTS,
     /**

@@ -31,7 +31,9 @@ public enum Intervention {
     REBOOTS_A_MACHINE,
     /** Corrects the clock of a reinstalled host. */
     SETS_A_CLOCK,
-    /** Enters a replacement disk in the pool files if no host is online. */
+    /** The status still says that the pool has lost a restored statefile, so the operator gives {@code ha disk}. */
+    REPLACES_A_RESTORED_STATEFILE,
+    /** Enters a replacement disk in the pool files if no host is online, or the old disk was put out of reach. */
     NAMES_THE_NEW_DISK,
     /** Corrects the pool state INVALID. */
     RESETS_THE_POOL_STATE,

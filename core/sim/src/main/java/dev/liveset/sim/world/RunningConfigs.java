@@ -70,6 +70,11 @@ public final class RunningConfigs {
         return inForce().countedHosts();
     }
 
+    /** The hosts of the newest edition. A machine that cannot read the statefile may believe in an older list. */
+    public long admittedHosts() {
+        return newest.countedHosts();
+    }
+
     /** How many hosts the pool has now. */
     public int hostCount() {
         return HostSet.size(hosts());
