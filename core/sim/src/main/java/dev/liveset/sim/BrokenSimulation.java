@@ -3,6 +3,7 @@ package dev.liveset.sim;
 import dev.liveset.PoolConfig;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** A {@link Simulation} of hosts that have a planted bug: the same simulation, in {@link BrokenClasses}. */
 final class BrokenSimulation {
@@ -34,6 +35,10 @@ final class BrokenSimulation {
     @SuppressWarnings("unchecked") // Simulation.explain returns it.
     List<String> explain(long seed) {
         return (List<String>) call(simulation, "explain", List.of(long.class), seed);
+    }
+
+    OptionalInt eventsOfSafeFailure(long seed) {
+        return (OptionalInt) call(simulation, "eventsOfSafeFailure", List.of(long.class), seed);
     }
 
     RunReport play(List<String> timeline, long seed) {

@@ -364,6 +364,21 @@ class PlantedBugTest {
     }
 
     @Test
+    @Tag("release")
+    void shouldCountTheEventsOnlyOfAFailureThatKeepsThePoolSafe() {
+        Simulation sound = new Simulation(SimPools.fast(2), SimSettings.rough());
+
+        int events = sound.withBug(PlantedBug.ANSWER_NOT_AWAITED)
+                .eventsOfSafeFailure(1)
+                .orElseThrow();
+        assertTrue(events >= 1 && events <= 3, () -> events + " events");
+        assertTrue(sound.withBug(PlantedBug.CLAIM_AFTER_START)
+                .eventsOfSafeFailure(1)
+                .isEmpty());
+        assertTrue(sound.eventsOfSafeFailure(1).isEmpty());
+    }
+
+    @Test
     void shouldExplainAFailureByItsShortestScheduleAndItsStory() {
         Simulation broken = new Simulation(SimPools.fast(2), SimSettings.rough()).withBug(PlantedBug.CLAIM_AFTER_START);
         List<String> lines = broken.explain(1);

@@ -21,10 +21,34 @@ final class Sweep {
 
     private record Failure(SweepCase of, String sentence) {}
 
+    /**
+     * A known exception of FAULTS.md.
+     *
+     * @param words what that page says about it
+     * @param cause how the harm's description begins
+     * @param example a case that needs this row
+     */
+    record Excuse(String words, NamePattern cases, double leastDegree, String cause, String example) {
+        boolean covers(SweepCase of, String harm) {
+            return cases.matches(of.toString())
+                    && of.degree() >= leastDegree
+                    && of.degree() != SweepFamily.TOTAL
+                    && harm.startsWith(cause);
+        }
+    }
+
+    static final List<Excuse> EXCUSES = List.of(new Excuse(
+            "with `patient` timings if an I/O takes 20 s or more",
+            new NamePattern("*/patient/random-latency:h1/*"),
+            20,
+            "commands ",
+            "2/xenserver/patient/random-latency:h1/30/1"));
+
     private final Map<SweepCase, Cost> totals = new HashMap<>();
     private final Map<String, List<Failure>> causes = new TreeMap<>();
     private int played;
     private int failed;
+    private int excused;
 
     /**
      * Plays a sample of the cases that match the pattern, or the one case that it names. That one's log is printed.
@@ -67,13 +91,19 @@ final class Sweep {
             harm = excess(of, cost, totals.computeIfAbsent(total, any -> SweepRun.play(total, none -> {})));
         }
         played++;
-        if (!harm.isEmpty()) {
+        if (isExcused(of, harm)) {
+            excused++;
+        } else if (!harm.isEmpty()) {
             failed++;
             String[] parts = harm.split(": ", 2);
             causes.computeIfAbsent(of.family().word() + ", " + parts[0], any -> new ArrayList<>())
                     .add(new Failure(of, parts[1] + "; resets " + cost.resets()));
         }
         return cost;
+    }
+
+    static boolean isExcused(SweepCase of, String harm) {
+        return EXCUSES.stream().anyMatch(excuse -> excuse.covers(of, harm));
     }
 
     /** Returns what even a total failure must not cost, or an empty string. */
@@ -131,6 +161,10 @@ final class Sweep {
         return slackSeconds(of) + 2 * SweepRun.COMMAND_SECONDS;
     }
 
+    int excused() {
+        return excused;
+    }
+
     boolean hasPassed() {
         return failed == 0;
     }
@@ -152,6 +186,6 @@ final class Sweep {
             report.append("  Replay: -Dliveset.sweep=" + failures.get(0).of() + "  # "
                     + failures.get(0).sentence() + "\n");
         });
-        return report + "cases=" + played + " failed=" + failed;
+        return report + "cases=" + played + " failed=" + failed + " excused=" + excused;
     }
 }

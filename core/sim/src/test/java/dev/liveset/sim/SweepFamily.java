@@ -148,7 +148,8 @@ enum SweepFamily {
     /** Returns for how long the fault lasts. */
     double seconds(SweepCase of) {
         return switch (this) {
-            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, FORGOTTEN_MOUNT, STALL, REMOUNT_IN_MOVE -> poolWideSeconds(of);
+            case OUTAGE_BEGINS, OUTAGE_SPREADS, OUTAGE_ENDS, REMOUNTS, FORGOTTEN_MOUNT, STALL, REMOUNT_IN_MOVE ->
+                poolWideSeconds(of);
             case STALE_MOUNT -> of.degree() + 2 * of.recoverySeconds();
             default -> 2 * of.recoverySeconds();
         };

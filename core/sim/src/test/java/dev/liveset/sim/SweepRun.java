@@ -47,7 +47,13 @@ final class SweepRun extends Checker {
      * @param isMoving whether a move of the statefile is still unfinished
      */
     record Cost(
-            String violation, List<Reset> resets, int restarts, long downSeconds, long refusedSeconds, long outside, boolean isMoving) {
+            String violation,
+            List<Reset> resets,
+            int restarts,
+            long downSeconds,
+            long refusedSeconds,
+            long outside,
+            boolean isMoving) {
         Cost(String violation, List<Reset> resets, int restarts, long downSeconds, long refusedSeconds, long outside) {
             this(violation, resets, restarts, downSeconds, refusedSeconds, outside, false);
         }
@@ -123,7 +129,14 @@ final class SweepRun extends Checker {
             violation = String.valueOf(e.getMessage()).lines().findFirst().orElse(e.toString());
         }
         long down = downNanos.values().stream().max(Long::compare).orElse(0L);
-        return new Cost(violation, resets, restarts, down / SECOND, refusedNanos / SECOND, outside, !pool.editions().isDone());
+        return new Cost(
+                violation,
+                resets,
+                restarts,
+                down / SECOND,
+                refusedNanos / SECOND,
+                outside,
+                !pool.editions().isDone());
     }
 
     private void mountAsAdvised() {
@@ -162,7 +175,9 @@ final class SweepRun extends Checker {
         long doomed = repaired + 2 * of.timings().watchdogTimeoutNanos();
         long limit = doomed + (long) (of.recoverySeconds() * SECOND);
         while (now() < limit
-                && (workedNanos <= doomed || !pool.editions().isDone() || downNanos.keySet().stream().anyMatch(this::isDown))) {
+                && (workedNanos <= doomed
+                        || !pool.editions().isDone()
+                        || downNanos.keySet().stream().anyMatch(this::isDown))) {
             kit.run(LOOK);
         }
     }

@@ -1,10 +1,14 @@
 package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.sim.SweepRun.Cost;
 import dev.liveset.sim.SweepRun.Reset;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,26 @@ class SweepTest {
     }
 
     @Test
+    @Tag("slow")
+    void everyExcuseIsNeededAndStandsInTheManual() throws IOException {
+        String faults = Files.readString(Path.of("../docs/FAULTS.md")).replaceAll("\\s+", " ");
+        for (Sweep.Excuse excuse : Sweep.EXCUSES) {
+            assertTrue(faults.contains(excuse.words()), excuse::words);
+            assertEquals(1, Sweep.run(excuse.example(), "1", 1).excused(), "nothing needs: " + excuse.words());
+        }
+    }
+
+    @Test
+    void excusesOnlyTheRefusedCommandsOfAVerySlowMaster() {
+        SweepCase slow = SweepCase.parse("3/xenserver/patient/random-latency:h1/20/1");
+
+        assertTrue(Sweep.isExcused(slow, "commands did not work: 620 s"));
+        assertFalse(Sweep.isExcused(slow, "a healthy host was reset: 1 VM restarts"));
+        assertFalse(Sweep.isExcused(slow.withDegree(12), "commands did not work: 620 s"));
+        assertFalse(Sweep.isExcused(slow.withDegree(SweepFamily.TOTAL), "commands did not work: 620 s"));
+    }
+
+    @Test
     void measuresWhatADeadLinkCosts() {
         Cost cost = SweepRun.play(SweepCase.parse("2/xenserver/balanced/card-loss:h2/total/1"), log -> {});
 
@@ -41,6 +65,7 @@ class SweepTest {
         assertCause("VMs were restarted too often", new Cost("", SICK, 2, 10, 40, 0));
         assertCause("a VM stayed down", new Cost("", SICK, 1, 200, 40, 0));
         assertCause("commands did not work", new Cost("", SICK, 1, 10, 200, 0));
+        assertCause("the move did not end", new Cost("", SICK, 1, 10, 40, 0, true));
     }
 
     private static void assertCause(String cause, Cost cost) {

@@ -72,6 +72,13 @@ class SimulateCommandTest {
     }
 
     @Test
+    void shouldNeverAllowABreachOfSafetyAsRare() {
+        assertEquals(
+                1, run("simulate", "--hosts", "2", "--schedules", "1", "--bug", "CLAIM_AFTER_START", "--allow-rare"));
+        assertTrue(out.toString().contains("\nReplay: liveset simulate"), out::toString);
+    }
+
+    @Test
     void shouldCountASeedOnceForEachPoolSizeAtWhichItFails() {
         assertEquals(
                 1, run("simulate", "--hosts", "2-3", "--schedules", "2", "--seed", "5", "--bug", "CLAIM_AFTER_START"));

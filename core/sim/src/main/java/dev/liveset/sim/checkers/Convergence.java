@@ -74,7 +74,8 @@ public final class Convergence {
                 || pool.statefileSwap().wasRestored();
         // The first start of a pool needs all of its hosts.
         return isOnline
-                || isAnyAdmitted && pool.diskView().poolState() != PoolState.INIT
+                || isAnyAdmitted
+                        && pool.diskView().poolState() != PoolState.INIT
                         && pool.hosts().stream().noneMatch(this::isAwaited);
     }
 
