@@ -155,6 +155,13 @@ stage_nights() {
         -Dliveset.nights="$((first + 1))-$((first + 300))"
 }
 
+stage_years() {
+    local first
+    first=$(first_seed)
+    slow_tests -pl core/sim -am -Dsurefire.includes='**/YearsTest.java' \
+        -Dliveset.years=$((first + ${1%-*}))-$((first + ${1#*-}))
+}
+
 stage_campaign() {
     local all=(--seed "$(first_seed)" --other-hands --strange-hosts --successors --changes --operations --guest-faults
         --sick-parts --remounts --allow-rare)

@@ -1,0 +1,199 @@
+package dev.liveset.sim.years;
+
+import dev.liveset.member.Member;
+import dev.liveset.sim.TestHost;
+import dev.liveset.sim.TestPool;
+import dev.liveset.sim.years.Moment.Absence;
+import dev.liveset.sim.years.Moment.Fact;
+import dev.liveset.sim.years.Moment.Harm;
+import dev.liveset.sim.years.Moment.Wish;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Keeps the truth of a year. The episodes say what they do and break, and the kit says what really runs. */
+final class Site {
+    /** The journal scans for problems every five seconds, and needs two or three scans. */
+    private static final Duration SCANS = Duration.ofSeconds(20);
+
+    private static final Duration SAMPLING = Duration.ofSeconds(1);
+
+    private record Out(Absence why, Instant since) {}
+
+    private final TestPool kit;
+    private final NavigableMap<Instant, Moment> history = new TreeMap<>();
+    private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
+    private final Map<TestHost, Out> absences = new HashMap<>();
+    /** The failed hosts, with the boot in which each has failed. */
+    private final Map<TestHost, Integer> failed = new HashMap<>();
+
+    private final Map<Guest, Wish> wishes = new LinkedHashMap<>();
+    private final Map<Guest, Harm> harms = new HashMap<>();
+
+    Site(TestPool kit) {
+        this.kit = kit;
+        kit.every(SAMPLING, this::now);
+    }
+
+    void set(Fact fact, boolean holds) {
+        now();
+        if (holds) {
+            facts.add(fact);
+        } else {
+            facts.remove(fact);
+        }
+        now();
+    }
+
+    boolean has(Fact fact) {
+        return facts.contains(fact);
+    }
+
+    /** A host that was out already stays so since then. */
+    void set(TestHost host, Absence why) {
+        boolean isNewStart = absenceOf(host) == Absence.NONE || absenceOf(host) == Absence.REMOVED;
+        absences.put(host, new Out(why, isNewStart ? kit.now() : absences.get(host).since));
+        if (why == Absence.REMOVED) {
+            failed.remove(host);
+        }
+        now();
+    }
+
+    Absence absenceOf(TestHost host) {
+        return absences.containsKey(host) ? absences.get(host).why : Absence.NONE;
+    }
+
+    /** Call this just before the host loses its power. */
+    void fail(TestHost host) {
+        now();
+        failed.put(host, host.boots());
+        guestsOn(host).forEach(guest -> harms.put(guest, Harm.LOST));
+        now();
+    }
+
+    void set(Guest guest, Wish wish) {
+        wishes.put(guest, wish);
+        now();
+    }
+
+    void set(Guest guest, Harm harm) {
+        harms.put(guest, harm);
+        now();
+    }
+
+    Harm harmOf(Guest guest) {
+        return harms.getOrDefault(guest, Harm.NONE);
+    }
+
+    void onBoot(Guest guest) {
+        now();
+        set(guest, Harm.NONE);
+    }
+
+    Guest guest(UUID id) {
+        return wishes.keySet().stream()
+                .filter(guest -> guest.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<Guest> guests(Wish wish) {
+        return wishes.keySet().stream()
+                .filter(guest -> wishes.get(guest) == wish)
+                .toList();
+    }
+
+    List<Guest> guestsOn(TestHost host) {
+        return host.runningVms().stream().map(this::guest).toList();
+    }
+
+    /** Returns the hosts that belong to the pool. */
+    List<TestHost> hosts() {
+        return kit.hosts().stream()
+                .filter(host -> absenceOf(host) != Absence.REMOVED)
+                .toList();
+    }
+
+    /** Returns the hosts that the operator has not taken out. */
+    List<TestHost> presentHosts() {
+        return kit.hosts().stream()
+                .filter(host -> absenceOf(host) == Absence.NONE)
+                .toList();
+    }
+
+    static boolean isOnline(TestHost host) {
+        return host.isRunning()
+                && (host.member().master().isPresent() || !host.member().live().isEmpty());
+    }
+
+    /** Looks at the world, and records what has changed. */
+    Moment now() {
+        failed.entrySet().removeIf(entry -> entry.getKey().boots() > entry.getValue() && isOnline(entry.getKey()));
+        Map<UUID, String> places = new HashMap<>();
+        List<Moment.Host> hosts = new ArrayList<>();
+        for (TestHost host : kit.hosts()) {
+            host.runningVms().forEach(vm -> places.put(vm, host.name()));
+            hosts.add(look(host));
+        }
+        List<Moment.Vm> vms = new ArrayList<>();
+        wishes.forEach((guest, wish) ->
+                vms.add(new Moment.Vm(guest, places.getOrDefault(guest.id(), ""), wish, harmOf(guest))));
+        Moment moment = new Moment(hosts, vms, EnumSet.copyOf(facts));
+        if (history.isEmpty() || !history.lastEntry().getValue().equals(moment)) {
+            // Several moments can pass within a millisecond, and each of them counts.
+            Instant next = history.isEmpty() ? kit.now() : history.lastKey().plusNanos(1);
+            history.put(next.isAfter(kit.now()) ? next : kit.now(), moment);
+        }
+        return moment;
+    }
+
+    private Moment.Host look(TestHost host) {
+        Member member = host.isRunning() ? host.member() : null;
+        Absence absence = absenceOf(host);
+        long minutes = absence == Absence.NONE
+                ? 0
+                : Duration.between(absences.get(host).since, kit.now()).toMinutes();
+        return new Moment.Host(
+                host.id(),
+                host.name(),
+                host.isUp(),
+                isOnline(host),
+                host.isArmed(),
+                member != null && member.master().equals(Optional.of(host.id())),
+                absence,
+                (int) Math.min(minutes / 15, Moment.HOUR),
+                failed.containsKey(host));
+    }
+
+    /** Returns how long the hosts wait before they call another one silent. */
+    Duration timeout() {
+        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 75 : 12);
+    }
+
+    /** Returns the moments that a statement of this time may be about. */
+    Past before(Instant time, Duration more) {
+        return between(time.minus(SCANS).minus(timeout()).minus(more), time);
+    }
+
+    /** Returns how long the pool takes at most to remove a dead host. */
+    Duration removal() {
+        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 100 : 20);
+    }
+
+    Past between(Instant from, Instant to) {
+        now();
+        Instant first = Optional.ofNullable(history.floorKey(from)).orElse(from);
+        return new Past(
+                List.copyOf(history.subMap(first, true, to.plus(SAMPLING), true).values()));
+    }
+}

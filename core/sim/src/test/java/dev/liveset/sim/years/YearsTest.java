@@ -1,0 +1,88 @@
+package dev.liveset.sim.years;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.member.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. */
+@Tag("slow")
+class YearsTest {
+    /** An excuse for a rarer cause than this is not worth having. */
+    private static final int YEARS_TO_NEED_AN_EXCUSE = 25;
+
+    private record Case(long seed, Finding finding) {}
+
+    @Test
+    void shouldSayOnlyWhatHappenedAndPageOnlyWhenSomeoneMustAct() {
+        String[] range = System.getProperty("liveset.years", "15-16").split("-", 2);
+        Map<String, List<Case>> causes = new TreeMap<>();
+        Set<Problem.Code> codes = EnumSet.noneOf(Problem.Code.class);
+        Duration length = Duration.ZERO;
+        List<Excuse> unused = new ArrayList<>(Excuse.ALL);
+        int years = 0;
+        int clean = 0;
+        int episodes = 0;
+        for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
+            Year.Result year = new Year(seed).play();
+            if (range.length == 1) {
+                year.log().forEach(System.out::println);
+            }
+            for (Finding finding : year.findings()) {
+                unused.removeIf(excuse -> excuse.covers(finding));
+                if (Excuse.ALL.stream().noneMatch(excuse -> excuse.covers(finding))) {
+                    causes.computeIfAbsent(finding.cause(), any -> new ArrayList<>())
+                            .add(new Case(seed, finding));
+                }
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "Year %d: %d hosts, %d episodes in %d minutes, %d findings%n",
+                    seed,
+                    year.hosts(),
+                    year.episodes(),
+                    year.length().toMinutes(),
+                    year.findings().size());
+            years++;
+            clean += year.findings().isEmpty() ? 1 : 0;
+            episodes += year.episodes();
+            length = length.plus(year.length());
+            codes.addAll(year.codes());
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "years=%d clean=%d episodes=%d hours=%d codes=%s%n",
+                years,
+                clean,
+                episodes,
+                length.toHours(),
+                codes);
+        assertTrue(causes.isEmpty(), () -> report(causes));
+        assertTrue(years < YEARS_TO_NEED_AN_EXCUSE || unused.isEmpty(), "Delete these excuses: " + unused);
+    }
+
+    /** For each cause: the years that have it, and its first case in each kind of episode. */
+    private static String report(Map<String, List<Case>> causes) {
+        StringBuilder report = new StringBuilder("To see a year's log, give its seed as -Dliveset.years=SEED.");
+        causes.forEach((cause, cases) -> {
+            long years = cases.stream().map(Case::seed).distinct().count();
+            report.append("\n").append(cause).append(", years: ").append(years);
+            cases.stream()
+                    .collect(Collectors.toMap(
+                            one -> one.finding.episode(), one -> one, (first, later) -> first, TreeMap::new))
+                    .forEach((episode, one) ->
+                            report.append("\n    seed " + one.seed + ", " + episode + ": " + one.finding.evidence()));
+        });
+        return report.toString();
+    }
+}
