@@ -302,6 +302,30 @@ class PoolContractTest {
 
     @ParameterizedTest
     @EnumSource
+    void shouldPlanTheMaintenanceOfEachHostInTurn(Kind kind) {
+        PoolOperations operations = pool(kind).operations();
+        UUID id = UUID.randomUUID();
+        operations.add(id, "planned-" + kind, 1, Map.of()).join().orThrow();
+        operations.start(id, second.id).done().join().orThrow();
+
+        List<MaintenancePlan> plans =
+                operations.planMaintenanceAnyway(List.of(second.id, first.id)).join();
+
+        assertEquals(List.of(second.id, first.id), plans.stream().map(MaintenancePlan::host).toList());
+        MaintenancePlan.Step step = plans.get(0).steps().stream()
+                .filter(one -> one.vm().equals(id))
+                .findFirst()
+                .orElseThrow();
+        assertEquals(MaintenancePlan.Action.RESTART, step.action());
+        assertEquals(Optional.of(first.id), step.destination());
+        assertEquals("the pool has no live migration", step.why());
+        plans.get(1).verdict().orThrow();
+        operations.stop(id).done().join().orThrow();
+        operations.remove(id).join().orThrow();
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void shouldWaitUntilAHostIsEmptyAndUntilItIsBack(Kind kind) {
         PoolOperations operations = pool(kind).operations();
         operations.beginMaintenanceAnyway(second.id).join().orThrow();

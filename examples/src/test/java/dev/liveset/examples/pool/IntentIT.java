@@ -76,6 +76,21 @@ class IntentIT {
     }
 
     @Test
+    void shouldOnlyShowWhatAMaintenanceWouldDo() throws Exception {
+        String plan = "liveset host maintenance --dry-run --state-dir alpha ";
+        pool.await(plan + "beta alpha", text -> text.matches("(?s).*web restarts on alpha.*web restarts on beta.*"));
+        on("alpha", "vm set web hosts=beta");
+
+        pool.await(
+                plan + "beta 2>&1; echo exit $?",
+                text -> text.contains("web is in the way: it is allowed on no other host") && text.contains("exit 1"));
+        pool.await(plan + "--json beta || true", text -> text.contains("\"action\":\"in_the_way\""));
+
+        awaitStatus("alpha", "2 of 2 hosts online");
+        awaitWebOn("beta");
+    }
+
+    @Test
     void shouldHonourTheFilesOfAnEarlierRelease() throws Exception {
         on("alpha", "vm stop web --wait");
         pool.done("liveset vm export --state-dir alpha | grep name=web | cut -d' ' -f1 > beta/start-again");
