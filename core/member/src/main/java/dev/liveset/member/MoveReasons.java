@@ -70,7 +70,7 @@ final class MoveReasons {
         picture = view.picture();
         forecast = new Lazy<>(() -> new MaintenanceForecast(view));
         drain = new Lazy<>(() -> forecast.get().presentDrain());
-        room = new Lazy<>(() -> new Occupancy(picture.planned()));
+        room = new Lazy<>(() -> new Occupancy(MaintenanceForecast.present(picture)));
     }
 
     /** Returns a space and a sentence for each of the first VMs, the least hopeful first. */
@@ -292,7 +292,9 @@ final class MoveReasons {
                     Outlook.STUCK,
                     "the pool would then miss its failure target",
                     "Free some memory, or lower the target.");
-        } else if (vm.hostIndex() == home || room.get().canMove(vm.index(), home)) {
+        } else if (vm.hostIndex() == home) {
+            return underWay("it is arriving");
+        } else if (room.get().canMove(vm.index(), home)) {
             return underWay("it waits for its turn");
         }
         long missing = vm.memoryMib() - pool.freeMib(home);

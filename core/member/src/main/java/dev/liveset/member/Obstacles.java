@@ -103,7 +103,7 @@ final class Obstacles {
             case UNKNOWN -> "in an unknown state";
             default -> "still " + vm.state().name().toLowerCase(Locale.ROOT);
         };
-        String where = vm.state() == VmView.State.MIGRATING ? " from " : " on ";
+        String where = vm.state() == VmView.State.MIGRATING && !vm.host().equals(vm.assignedHost()) ? " from " : " on ";
         return "VM " + vm.name() + " is " + state
                 + vm.host().map(host -> where + host.name()).orElse("") + ".";
     }

@@ -53,7 +53,7 @@ final class PoolPicture {
     private final long restarted;
 
     private final Optional<String> outageWarning;
-    private final boolean movesRunningVms;
+    private final Placement placement;
 
     /** The hosts whose sections say that their watchdogs run. */
     private final long watchdogs;
@@ -69,7 +69,16 @@ final class PoolPicture {
      * @param reports what the agent knows about each host, by index; empty if it was not asked or did not answer
      */
     PoolPicture(PoolConfig pool, PoolStatus status, List<Manifest> manifests, List<HostReport> reports) {
-        this(pool, status, manifests, reports, HostSet.EMPTY, Optional.empty(), HostSet.EMPTY, HostSet.EMPTY, false);
+        this(
+                pool,
+                status,
+                manifests,
+                reports,
+                HostSet.EMPTY,
+                Optional.empty(),
+                HostSet.EMPTY,
+                HostSet.EMPTY,
+                new Placement(false, false));
     }
 
     private PoolPicture(
@@ -81,8 +90,8 @@ final class PoolPicture {
             Optional<String> outageWarning,
             long watchdogs,
             long restarted,
-            boolean movesRunningVms) {
-        this.movesRunningVms = movesRunningVms;
+            Placement placement) {
+        this.placement = placement;
         this.restarted = restarted;
         this.watchdogs = watchdogs;
         this.reset = reset;
@@ -120,12 +129,11 @@ final class PoolPicture {
                 agent.outageWarning(),
                 watchdogs,
                 replaced,
-                agent.movesRunningVms());
+                new Placement(agent.movesRunningVms(), agent.acceptsUnarmed()));
     }
 
     PoolPicture withRunningWatchdogs(long hosts) {
-        return new PoolPicture(
-                pool, status, manifests, reports, reset, outageWarning, hosts, restarted, movesRunningVms);
+        return new PoolPicture(pool, status, manifests, reports, reset, outageWarning, hosts, restarted, placement);
     }
 
     /** Whether a member's watchdog can fire, even if its manifest no longer lets the others rely on that. */
@@ -139,12 +147,17 @@ final class PoolPicture {
 
     /** Whether the pool has live migration. Known only {@link #asKnownBy} an agent. */
     boolean movesRunningVms() {
-        return movesRunningVms;
+        return placement.movesRunningVms;
+    }
+
+    /** Whether the master gives VMs to hosts without an armed watchdog. Known only {@link #asKnownBy} an agent. */
+    boolean acceptsUnarmed() {
+        return placement.acceptsUnarmed;
     }
 
     /** Whether VMs migrate back to the hosts that they had to leave. */
     boolean returnsVms() {
-        return movesRunningVms
+        return movesRunningVms()
                 && !table().poolAttributes().get(Attributes.RETURN_VMS).isEmpty();
     }
 
@@ -165,6 +178,9 @@ final class PoolPicture {
         Manifest own = manifest(status.host());
         return status.table().epoch() == 0 && own != null && own.incarnation() > 0 && own.memoryMib() == 0;
     }
+
+    /** How the agents place VMs. The statefile does not say, but all hosts are set up alike. */
+    private record Placement(boolean movesRunningVms, boolean acceptsUnarmed) {}
 
     /** The state of a host, as the observing host sees it. */
     enum HostState {

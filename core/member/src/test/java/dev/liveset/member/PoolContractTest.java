@@ -311,7 +311,9 @@ class PoolContractTest {
         List<MaintenancePlan> plans =
                 operations.planMaintenanceAnyway(List.of(second.id, first.id)).join();
 
-        assertEquals(List.of(second.id, first.id), plans.stream().map(MaintenancePlan::host).toList());
+        assertEquals(
+                List.of(second.id, first.id),
+                plans.stream().map(MaintenancePlan::host).toList());
         MaintenancePlan.Step step = plans.get(0).steps().stream()
                 .filter(one -> one.vm().equals(id))
                 .findFirst()

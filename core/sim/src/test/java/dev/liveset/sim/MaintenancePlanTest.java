@@ -50,6 +50,7 @@ class MaintenancePlanTest {
     private final Map<Integer, String> arrivals = new HashMap<>();
     private final Map<Integer, String> starts = new HashMap<>();
     private boolean migratesLive = true;
+    private boolean isShadow;
     private TestPool pool;
 
     @AfterEach
@@ -308,6 +309,33 @@ class MaintenancePlanTest {
         assertSays(back.sentence(), "gpu", "its device is gone");
     }
 
+    @Test
+    void shouldCountAMigratingVmAsRunningThroughout() {
+        begin(2);
+        start("db", 4, "h2");
+        pool.play("migration-time 3000");
+        Set<VmView.State> seen = new HashSet<>();
+        done(operations().beginMaintenance(host("h2")));
+
+        for (int look = 0; look < 200; look++) {
+            seen.add(view().vm("db").orElseThrow().state());
+            pool.run(Duration.ofMillis(40));
+        }
+
+        assertEquals("h1", at("db"));
+        assertEquals(Set.of(VmView.State.RUNNING, VmView.State.MIGRATING), seen);
+    }
+
+    @Test
+    void shouldPlanForAPoolThatGivesVmsToHostsWithoutAWatchdog() {
+        isShadow = true;
+        begin(2);
+        start("db", 4, "h2");
+
+        assertEquals(List.of(Action.MIGRATE), actions(plan("h2")));
+        empty("h2");
+    }
+
     private static void assertSays(String text, String... parts) {
         Stream.of(parts).forEach(part -> assertTrue(text.contains(part), () -> "'" + part + "' is not in: " + text));
     }
@@ -337,7 +365,8 @@ class MaintenancePlanTest {
         };
         pool = TestPool.of(hosts)
                 .asShipped()
-                .eachHost((host, member) -> member.vms(new InspectingHypervisor(host, troubles), 65_536));
+                .eachHost((host, member) ->
+                        (isShadow ? member.shadow() : member).vms(new InspectingHypervisor(host, troubles), 65_536));
     }
 
     private void start(String name, int gib, String host, String... settings) {
