@@ -105,7 +105,15 @@ class OwnRunsTest {
         masterRecords(JournalEvent.Type.VM_LOST, 1, 7);
 
         assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
-        assertTrue(after(OwnRuns.RESTART_NANOS).get(0).startsWith("web restarted on h1"));
+        assertTrue(after(OwnRuns.TURN_NANOS).get(0).startsWith("web restarted on h1"));
+    }
+
+    @Test
+    void shouldRecordAnArrivalThatItsSourceHasNot() {
+        masterRecords(JournalEvent.Type.VM_STARTED, 1, 7);
+
+        assertEquals(List.of(), report(RunNews.Kind.ARRIVED, 8));
+        assertEquals(List.of("web migrated from h2 to h1."), after(OwnRuns.TURN_NANOS));
     }
 
     @Test

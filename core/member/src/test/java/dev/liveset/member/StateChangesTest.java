@@ -51,6 +51,7 @@ class StateChangesTest {
     private final List<ToldVerdict> verdicts = new ArrayList<>();
     private final List<List<Claim>> claims = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final long[] incarnations = {5, 5, 5};
+    private final long[] boots = {1, 2, 3};
     private PoolPicture picture;
     private long liveset = 0b111;
     private long now = 1_000_000;
@@ -77,7 +78,7 @@ class StateChangesTest {
         List<Manifest> manifests = IntStream.range(0, 3)
                 .mapToObj(host -> ManifestBuilder.ofHost(host)
                         .incarnation(incarnations[host])
-                        .bootIdLow(host)
+                        .bootIdLow(boots[host])
                         .armed(true)
                         .watchdogTimeoutMillis(4000)
                         .memoryMib(1024)
@@ -142,10 +143,30 @@ class StateChangesTest {
         now += 60_000;
         removeH3(VerdictCode.HOST_RESTARTED);
         incarnations[2]++;
+        boots[2]++;
         claims.get(2).clear();
         run(WEB, 0);
         lookAfter(1);
         assertEquals("1 VM restarted on h1 in 19 s.", failover().summary());
+    }
+
+    @Test
+    void shouldNotCallANewProcessInTheSameBootAFailure() {
+        run(WEB, 2);
+        lookAfter(0);
+        now += 60_000;
+        removeH3(VerdictCode.HOST_RESTARTED);
+        incarnations[2]++;
+        liveset = 0b011;
+        lookAfter(1);
+        liveset = 0b111;
+        lookAfter(10);
+
+        List<JournalEvent> all = Journal.events(log.history());
+        assertEquals(
+                List.of("h3 restarted Liveset. Its VMs keep running.", "h3 is online."),
+                all.stream().skip(all.size() - 2).map(JournalEvent::message).toList());
+        assertEquals(List.of("web is running on h3.", "web is in the pool."), of(WEB));
     }
 
     @Test
@@ -163,10 +184,10 @@ class StateChangesTest {
         claims.get(1).clear();
         assertEquals(List.of(false, true), List.of(lookAfter(1), lookAfter(5)));
         run(WEB, 1);
-        lookAfter(1);
+        assertEquals(List.of(false, true), List.of(lookAfter(1), lookAfter(2)));
         claims.get(1).clear();
         vms.put(WEB, vms.get(WEB).withDesired(false));
-        lookAfter(1);
+        assertEquals(List.of(false, true), List.of(lookAfter(1), lookAfter(2)));
         assertEquals(
                 List.of(
                         "web was stopped.",
@@ -195,7 +216,7 @@ class StateChangesTest {
         JournalEntry last = log.state("vm " + WEB.uuid());
         log.record(1, last.followedBy(JournalEvent.Type.VM_DOWN, now, "web went down on h1."), now);
 
-        assertEquals(List.of(false, true), List.of(lookAfter(1), lookAfter(5)));
+        assertEquals(List.of(false, false, true), List.of(lookAfter(1), lookAfter(5), lookAfter(60)));
         assertEquals("web is running on h1.", of(WEB).get(0));
     }
 

@@ -176,6 +176,10 @@ class PairMatrixTest {
                 "3/majority/pool/migrate:h2/stop-vm:h2/+10",
                 // A VM restarts on the host that another tool had moved it from.
                 "3/xenserver/pool/migrate-by-hand:h2/slow-path:h2/-14",
+                // The source of another tool's migration is slow to withdraw its claim.
+                "2/majority/pool/migrate-by-hand:h2/storage-stall/+0.765",
+                // The next master lacks the entries that have added and started a VM.
+                "3/majority/pool/start-vm:h2/lossy-card:h1/-16.31",
                 // A host boots alone, and lacks what the other has recorded.
                 "2/majority/pool/power-on:h2/power-cut:h1/-14",
                 // A host leaves before the first master after a blackout has looked.

@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import java.util.HashSet;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,6 +73,22 @@ class RecordedRunsTest {
     }
 
     @Test
+    void shouldGiveTheListenersOfAllHostsOneIdForEachEvent() {
+        Set<JournalEvent> heard = new HashSet<>();
+        pool.migrateLive(Duration.ofSeconds(1)).eachHost((host, member) -> member.journalListener(heard::add));
+        UUID vm = begin("h3");
+        PoolOperations operations = pool.member("h1").operations();
+        for (String host : List.of("h1", "h2", "h3", "h2", "h1", "h3")) {
+            pool.await(operations.migrate(vm, pool.host(host).id()).done()).orThrow();
+            pool.await(operations.restart(vm).done()).orThrow();
+        }
+        pass(12);
+
+        assertEquals(1 + 6 * 3, runs(vm).size());
+        assertEquals(Set.copyOf(pool.journal().history()), heard);
+    }
+
+    @Test
     @SuppressWarnings("deprecation") // The released listener must not get the reports either.
     void shouldRecordACrashRightAfterTheStartAndTellNoListener() {
         List<PoolEvent> heard = new ArrayList<>();
@@ -105,6 +123,21 @@ class RecordedRunsTest {
         assertFalse(pool.journal().history().stream()
                 .anyMatch(event -> event instanceof JournalEvent.ProblemEvent told
                         && told.problem().code() == Problem.Code.HOST_UNARMED));
+    }
+
+    @Test
+    void shouldRecordABlackoutAfterWhichTheStorageIsLate() {
+        UUID vm = begin("h3");
+        pass(10);
+
+        pool.play("power-off-together all for 30", "fail-all-storage for 400");
+        pass(500);
+
+        String now = pool.hostOf(vm).orElseThrow().name();
+        assertEquals(List.of("STARTED h3", "LOST h3", "RESTARTED " + now), runs(vm));
+        assertTrue(pool.journal().history().stream()
+                .anyMatch(event -> event instanceof JournalEvent.ProblemEvent told
+                        && told.problem().code() == Problem.Code.POOL_WAS_DOWN));
     }
 
     @Test

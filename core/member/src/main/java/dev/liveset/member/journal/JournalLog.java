@@ -1,5 +1,7 @@
 package dev.liveset.member.journal;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.liveset.HostSet;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalEntry.Field;
@@ -268,8 +270,15 @@ public final class JournalLog {
                 distinct.add(gap(byPosition.firstEntry().getValue().event.entry.millis(), 0));
             }
             Map<String, JournalEntry> states = new HashMap<>();
+            Map<String, Set<String>> told = new HashMap<>();
             for (Positioned event : events) {
                 String topic = event.entry.topic();
+                String unique = event.entry.uniqueEvent();
+                if (event.entry.endsTopic()) {
+                    told.remove(topic);
+                } else if (!unique.isEmpty() && !told.computeIfAbsent(topic, any -> new HashSet<>()).add(unique)) {
+                    continue;
+                }
                 if (topic.isEmpty() || !event.entry.repeats(states.put(topic, event.entry))) {
                     distinct.add(event);
                 }
