@@ -5,11 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.examples.CliPool;
+import dev.liveset.member.HostView;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.PoolClient;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,9 +100,76 @@ class UpgradeIT {
         awaitAllHosts(old);
         upgrade(old);
         assertInstances(3);
+        assertJournal(old, 0);
 
         String logs = hosts.type("cat *.log").text();
         assertFalse(logs.contains("restored from"), logs);
+    }
+
+    /** The VM moves by a stop and a start, so each move, like each crash, leaves a new instance on its disk. */
+    @Test
+    void aPoolOfMixedReleasesRecordsEachStartOnce() throws Exception {
+        String first = master("alpha");
+        String upgraded = first.equals("alpha") ? "beta" : "alpha";
+        String third = first.equals("gamma") ? "beta" : "gamma";
+        upgrade(upgraded);
+        assertEquals(first, master(upgraded));
+        moveAndCrash(upgraded, List.of(upgraded, third), 0);
+
+        // A master that restarts hands its role on.
+        for (int turn = 0; turn < 2 && !master(upgraded).equals(upgraded); turn++) {
+            String host = master(upgraded);
+            hosts.done("released host restart --state-dir " + host + " --by 'begin released " + host + "'");
+            awaitAllHosts(host);
+        }
+        assertEquals(upgraded, master(upgraded));
+        moveAndCrash(upgraded, List.of(first, upgraded), 2);
+        assertJournal(first, 4);
+    }
+
+    private void moveAndCrash(String asked, List<String> destinations, int crashesSoFar) throws Exception {
+        int crashes = crashesSoFar;
+        for (String host : destinations) {
+            hosts.done("liveset vm migrate --wait web " + host + " --state-dir " + asked);
+            assertJournal(asked, crashes);
+            int instances = hosts.instances().size();
+            hosts.done("for disk in $(find . -name '*.disk'); do touch ${disk%.disk}.halt; done");
+            hosts.await(
+                    "cut -d' ' -f1 $(find . -name '*.disk') | uniq | wc -l",
+                    text -> text.strip().equals("" + (instances + 1)));
+            assertJournal(asked, ++crashes);
+        }
+    }
+
+    private String master(String asked) throws Exception {
+        awaitAllHosts(asked);
+        try (PoolClient pool = PoolClient.connect(directory.resolve(asked))) {
+            return pool.view().get().master().map(HostView::name).orElseThrow();
+        }
+    }
+
+    /** The journal must begin a run for each instance, on its host, and end one with VM_DOWN only for a crash. */
+    private void assertJournal(String asked, int crashes) throws Exception {
+        List<String> expected = new ArrayList<>();
+        hosts.instances().forEach(instance -> expected.add(instance.split(" ", -1)[1]));
+        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        try (PoolClient pool = PoolClient.connect(directory.resolve(asked))) {
+            while (!hostsOfRuns(pool.journal().history()).equals(expected) && System.nanoTime() - limit < 0) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(400));
+            }
+            List<JournalEvent> history = pool.journal().history();
+            assertEquals(expected, hostsOfRuns(history), history::toString);
+            List<JournalEvent.Type> types =
+                    history.stream().map(JournalEvent::type).toList();
+            assertEquals(crashes, Collections.frequency(types, JournalEvent.Type.VM_DOWN), history::toString);
+        }
+    }
+
+    private static List<String> hostsOfRuns(List<JournalEvent> history) {
+        return history.stream()
+                .filter(event -> event.type().name().matches("VM_(STARTED|MIGRATED|RESTARTED)"))
+                .map(JournalEvent::hostName)
+                .toList();
     }
 
     private void upgrade(String host) throws Exception {

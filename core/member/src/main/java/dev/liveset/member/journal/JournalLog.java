@@ -1,18 +1,18 @@
 package dev.liveset.member.journal;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.liveset.HostSet;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalEntry.Field;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -276,7 +276,8 @@ public final class JournalLog {
                 String unique = event.entry.uniqueEvent();
                 if (event.entry.endsTopic()) {
                     told.remove(topic);
-                } else if (!unique.isEmpty() && !told.computeIfAbsent(topic, any -> new HashSet<>()).add(unique)) {
+                } else if (!unique.isEmpty()
+                        && !told.computeIfAbsent(topic, any -> new HashSet<>()).add(unique)) {
                     continue;
                 }
                 if (topic.isEmpty() || !event.entry.repeats(states.put(topic, event.entry))) {
