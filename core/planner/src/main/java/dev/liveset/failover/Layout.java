@@ -55,6 +55,17 @@ final class Layout {
         }
     }
 
+    /** Returns the pool as it is after the migrations. */
+    static PlannerPool after(PlannerPool pool, List<Rebalancing.Move> moves) {
+        PlannerPool.Builder after = pool.toBuilder();
+        moves.forEach(move -> after.set(move.vm(), pool.vm(move.vm()).on(move.to())));
+        return after.build();
+    }
+
+    boolean isMovable(int vm) {
+        return state.hostOf(vm) >= 0 && state.incomingOf(vm) < 0;
+    }
+
     void start(int vm, int host) {
         state.start(vm, host);
         count(vm, host, 1);

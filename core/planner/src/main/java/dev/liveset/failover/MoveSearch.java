@@ -1,18 +1,23 @@
 package dev.liveset.failover;
 
+import dev.liveset.failover.RebalanceStep.Goal;
 import dev.liveset.failover.Rebalancing.Move;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Finds the migrations of a {@link Rebalancing}. It repeatedly takes the migration that helps most, and then searches
- * breadth-first, within a limit, for a shorter list or one that restores more rules.
+ * breadth-first, within a limit, for a shorter list or one that restores more rules. If the pool still misses its target
+ * after them, a {@link TargetSearch} goes first.
  */
 final class MoveSearch {
     /** Two hosts count as balanced if their loads differ by at most this share of the higher one. */
@@ -39,12 +44,19 @@ final class MoveSearch {
     private final List<VmPreference> preferences;
     private final PlannerLimits limits;
     private final int target;
+    private final Predicate<Move> mayMove;
     private final Layout layout;
     private final Set<Move> rejected = new HashSet<>();
     private boolean isFewest = true;
 
-    MoveSearch(PlannerPool pool, List<VmPreference> preferences, int target, PlannerLimits limits) {
+    MoveSearch(
+            PlannerPool pool,
+            List<VmPreference> preferences,
+            int target,
+            Predicate<Move> mayMove,
+            PlannerLimits limits) {
         this.pool = pool;
+        this.mayMove = mayMove;
         this.preferences = preferences;
         this.target = target;
         this.limits = limits;
@@ -52,6 +64,106 @@ final class MoveSearch {
     }
 
     Rebalancing run() {
+        Rebalancing plain = forRulesAndBalance();
+        PlannerPool after = Layout.after(pool, plain.moves());
+        Tolerance reached = Tolerance.upTo(target, after, limits);
+        if (target <= 0 || reached.hosts() >= target || plain.isPartial()) {
+            return plain;
+        }
+        Tolerance wanted = new Tolerance(target, reached.rack());
+        List<Move> first = new TargetSearch(pool, preferences, wanted, limits, mayMove, any -> true).find();
+        if (first.isEmpty() && !plain.moves().isEmpty()) {
+            List<Move> last = new TargetSearch(after, preferences, wanted, limits, mayMove, any -> true).find();
+            first = last.isEmpty() ? last : joined(plain.moves(), last);
+        }
+        if (first.isEmpty()) {
+            return plain;
+        }
+        Rebalancing rest =
+                new MoveSearch(Layout.after(pool, first), preferences, target, mayMove, limits).forRulesAndBalance();
+        List<Move> all = joined(first, rest.moves());
+        return all.size() > Rebalancing.MAX_MOVES
+                ? plain
+                : new Rebalancing(all, rest.stillBroken(), all.size() == 1, false);
+    }
+
+    private static List<Move> joined(List<Move> first, List<Move> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** See {@link Rebalancing#next}. */
+    Optional<RebalanceStep> next() {
+        Tolerance now = Tolerance.of(pool, limits);
+        if (target > 0 && now.hosts() < target) {
+            Tolerance wanted = new Tolerance(target, now.rack());
+            List<Move> moves =
+                    new TargetSearch(pool, preferences, wanted, limits, mayMove, all -> keeps(now, all)).find();
+            if (!moves.isEmpty()) {
+                return Optional.of(new RebalanceStep(moves.get(0), Goal.TARGET));
+            }
+        }
+        Step step = bestStepThatKeeps(now);
+        List<Move> forRule = step != null && step.penalty < 0 ? List.of(step.move) : makingRoomForARule(now);
+        return forRule.isEmpty()
+                ? Optional.ofNullable(step).map(best -> new RebalanceStep(best.move, Goal.BALANCE))
+                : Optional.of(new RebalanceStep(forRule.get(0), Goal.RULE));
+    }
+
+    private Step bestStepThatKeeps(Tolerance tolerance) {
+        for (int tries = 0; tries < REJECTIONS; tries++) {
+            Step step = bestStep();
+            if (step == null || keeps(tolerance, List.of(step.move))) {
+                return step;
+            }
+            List<?> kind = TargetSearch.kindOf(pool, preferences, step.move);
+            IntStream.range(0, pool.vmCount())
+                    .filter(vm -> pool.vm(vm).host() == step.move.from())
+                    .mapToObj(vm -> new Move(vm, step.move.from(), step.move.to()))
+                    .filter(move -> TargetSearch.kindOf(pool, preferences, move).equals(kind))
+                    .forEach(rejected::add);
+        }
+        return null;
+    }
+
+    /** Searches breadth-first for several migrations that help the rules together. Returns an empty list for none. */
+    private List<Move> makingRoomForARule(Tolerance tolerance) {
+        if (BrokenRule.in(pool, preferences).isEmpty()) {
+            return List.of();
+        }
+        Deque<Node> queue = new ArrayDeque<>(List.of(new Node(List.of(), 0)));
+        Set<String> seen = new HashSet<>();
+        for (int rejections = 0; !queue.isEmpty() && rejections < REJECTIONS; ) {
+            Node node = queue.poll();
+            if (node.penalty < 0) {
+                if (keeps(tolerance, node.moves)) {
+                    return node.moves;
+                }
+                rejections++;
+            } else if (mayExpand(seen)) {
+                node.moves.forEach(move -> put(move.vm(), move.to()));
+                expand(node, queue, seen);
+                undo(node);
+            }
+        }
+        return List.of();
+    }
+
+    /** Whether the pool tolerates this much during and after each migration. A VM has memory on both hosts meanwhile. */
+    private boolean keeps(Tolerance tolerance, List<Move> moves) {
+        PlannerPool state = pool;
+        for (Move move : moves) {
+            PlannerPool during = state.toBuilder()
+                    .set(move.vm(), state.vm(move.vm()).migratingTo(move.to()))
+                    .build();
+            state = Layout.after(state, List.of(move));
+            if (!tolerance.holdsIn(during, limits) || !tolerance.holdsIn(state, limits)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Rebalancing forRulesAndBalance() {
         Tolerance now = Tolerance.of(pool, limits);
         Tolerance forRules = new Tolerance(Math.min(target, now.hosts()), now.rack());
         Node best = greedy(null);
@@ -97,7 +209,7 @@ final class MoveSearch {
         Step best = null;
         double bestGain = 0;
         for (int vm = 0; vm < pool.vmCount(); vm++) {
-            if (!isMovable(vm)) {
+            if (!layout.isMovable(vm)) {
                 continue;
             }
             int from = layout.state.hostOf(vm);
@@ -118,7 +230,8 @@ final class MoveSearch {
                 boolean isBetter = best == null || penalty < best.penalty || penalty == best.penalty && gain > bestGain;
                 if (isBetter
                         && (penalty < 0 || penalty == 0 && balances && gain > 0)
-                        && !rejected.contains(new Move(vm, from, to))) {
+                        && !rejected.contains(new Move(vm, from, to))
+                        && mayMove.test(new Move(vm, from, to))) {
                     best = new Step(new Move(vm, from, to), penalty);
                     bestGain = gain;
                 }
@@ -134,7 +247,6 @@ final class MoveSearch {
         boolean keepsAllRules = BrokenRule.in(after(best), preferences).isEmpty();
         Deque<Node> queue = new ArrayDeque<>(List.of(new Node(List.of(), 0)));
         Set<String> seen = new HashSet<>();
-        long room = SEARCH_STEPS / Math.max(32, (long) pool.vmCount() * pool.hostCount());
         int depth = Integer.MAX_VALUE;
         int rejections = 0;
         while (!queue.isEmpty() && rejections < REJECTIONS) {
@@ -153,7 +265,7 @@ final class MoveSearch {
                     rejections++;
                 }
             }
-            if (seen.size() + (long) pool.vmCount() * pool.hostCount() < room) {
+            if (mayExpand(seen)) {
                 expand(node, queue, seen);
             } else {
                 depth = Math.min(depth, node.moves.size());
@@ -165,15 +277,20 @@ final class MoveSearch {
         return best;
     }
 
+    private boolean mayExpand(Set<String> seen) {
+        long size = (long) pool.vmCount() * pool.hostCount();
+        return seen.size() + size < SEARCH_STEPS / Math.max(32, size);
+    }
+
     private void expand(Node node, Deque<Node> queue, Set<String> seen) {
         Map<Integer, Integer> moved = new TreeMap<>();
         node.moves.forEach(move -> moved.put(move.vm(), move.to()));
         for (int vm = 0; vm < pool.vmCount(); vm++) {
-            if (isMovable(vm) && !moved.containsKey(vm)) {
+            if (layout.isMovable(vm) && !moved.containsKey(vm)) {
                 int from = layout.state.hostOf(vm);
                 layout.stop(vm);
                 for (int to = 0; to < pool.hostCount(); to++) {
-                    if (to != from && layout.fits(vm, to)) {
+                    if (to != from && layout.fits(vm, to) && mayMove.test(new Move(vm, from, to))) {
                         Map<Integer, Integer> next = new TreeMap<>(moved);
                         next.put(vm, to);
                         if (seen.add(next.toString())) {
@@ -185,10 +302,6 @@ final class MoveSearch {
                 layout.start(vm, from);
             }
         }
-    }
-
-    private boolean isMovable(int vm) {
-        return layout.state.hostOf(vm) >= 0 && layout.state.incomingOf(vm) < 0;
     }
 
     private void put(int vm, int host) {
@@ -203,8 +316,6 @@ final class MoveSearch {
     }
 
     private PlannerPool after(Node node) {
-        PlannerPool.Builder after = pool.toBuilder();
-        node.moves.forEach(move -> after.set(move.vm(), pool.vm(move.vm()).on(move.to())));
-        return after.build();
+        return Layout.after(pool, node.moves);
     }
 }

@@ -1,11 +1,13 @@
 package dev.liveset.failover;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The migrations that restore a pool's placement rules and even out its memory load. Each one is possible once the
- * earlier ones are complete. See <a href="{@docRoot}/manual/PLANNER.html">PLANNER</a>.
+ * The migrations that restore a pool's failure target and placement rules, and even out its memory load. Each one is
+ * possible once the earlier ones are complete. See <a href="{@docRoot}/manual/PLANNER.html">PLANNER</a>.
  *
  * @param moves the migrations, in order
  * @param stillBroken the rules that stay broken after them
@@ -27,11 +29,32 @@ public record Rebalancing(List<Move> moves, List<BrokenRule> stillBroken, boolea
 
     /**
      * Calculates the migrations. They never lower the proven number of tolerated host failures for the sake of balance.
-     * For the sake of a rule, they may lower it as far as {@code target}.
+     * For the sake of a rule, they may lower it as far as {@code target}. If the pool misses that target, they restore it
+     * where a bounded search finds a way, even at the cost of a preference.
      *
      * @param preferences one for each VM of the pool
      */
     public static Rebalancing of(PlannerPool pool, List<VmPreference> preferences, int target, PlannerLimits limits) {
-        return new MoveSearch(pool, preferences, target, limits).run();
+        return new MoveSearch(pool, preferences, target, any -> true, limits).run();
+    }
+
+    /**
+     * Calculates only the next migration, for a scheduler that rebalances unattended. It does not lower the proven number
+     * of tolerated host failures for any reason, not even while the VM has memory on both hosts.
+     *
+     * <p>A migration may only prepare the next one. So that it is not undone, let no VM move twice until the result is
+     * empty.
+     *
+     * @param preferences one for each VM of the pool
+     * @param mayMove which migrations may be proposed
+     * @return empty if no migration helps
+     */
+    public static Optional<RebalanceStep> next(
+            PlannerPool pool,
+            List<VmPreference> preferences,
+            int target,
+            Predicate<Move> mayMove,
+            PlannerLimits limits) {
+        return new MoveSearch(pool, preferences, target, mayMove, limits).next();
     }
 }

@@ -1,0 +1,21 @@
+package dev.liveset.failover;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One migration towards a better placement; see {@link Rebalancing#next}.
+ *
+ * @param goal what the migration is for, alone or together with those that follow it
+ */
+@NullMarked
+public record RebalanceStep(Rebalancing.Move move, Goal goal) {
+    /** Why a VM moves. Later releases may add goals. */
+    public enum Goal {
+        /** The pool tolerates fewer host failures than its target. */
+        TARGET,
+        /** A placement rule is broken. */
+        RULE,
+        /** The hosts' memory is unevenly used. */
+        BALANCE
+    }
+}

@@ -1,0 +1,186 @@
+package dev.liveset.failover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.failover.RebalanceStep.Goal;
+import dev.liveset.failover.Rebalancing.Move;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Plans that restore a missed target, and rebalancing one step at a time. */
+class RebalancingTest {
+    @Test
+    void shouldRestoreAMissedTargetInABalancedPool() {
+        PlannerPool pool = fragmented();
+        assertEquals(0, tolerated(pool));
+        assertEquals(List.of(), plan(pool, 0).moves());
+
+        Rebalancing plan = plan(pool, 1);
+
+        assertEquals(1, plan.moves().size());
+        assertTrue(plan.isFewest());
+        assertEquals(1, tolerated(Layout.after(pool, plan.moves())));
+        assertEquals(List.of(), plan(Layout.after(pool, plan.moves()), 1).moves());
+        assertEquals(Goal.TARGET, steps(pool, none(pool), 1).get(0).goal());
+    }
+
+    @Test
+    void shouldGatherFreeMemoryWithManyMigrations() {
+        PlannerPool.Builder builder = hosts(5);
+        builder.add(PlannerVm.named("large", 64).on(0));
+        IntStream.range(0, 64)
+                .forEach(vm -> builder.add(PlannerVm.named("small", 4).on(1 + vm % 4)));
+        PlannerPool pool = builder.build();
+        assertEquals(0, tolerated(pool));
+
+        assertEquals(1, tolerated(Layout.after(pool, plan(pool, 1).moves())));
+        assertEquals(1, tolerated(after(pool, steps(pool, none(pool), 1))));
+    }
+
+    @Test
+    void shouldMoveNothingForATargetThatIsOutOfReach() {
+        assertEquals(List.of(), plan(fragmented(), 2).moves());
+        assertEquals(List.of(), steps(fragmented(), none(fragmented()), 2));
+    }
+
+    @Test
+    void shouldMakeRoomForARuleStepByStep() {
+        PlannerPool.Builder pool = hosts(3);
+        pool.add(PlannerVm.named("db", 60).with(Protection.UNPROTECTED).on(0));
+        pool.add(PlannerVm.named("other", 60).with(Protection.UNPROTECTED).on(1));
+
+        assertEquals(
+                List.of(
+                        new RebalanceStep(new Move(1, 1, 2), Goal.RULE),
+                        new RebalanceStep(new Move(0, 0, 1), Goal.RULE)),
+                steps(pool.build(), List.of(new VmPreference(0b010, 0, -1), VmPreference.NONE), 0));
+    }
+
+    @Test
+    void shouldProposeOnlyMigrationsThatAreAllowed() {
+        PlannerPool.Builder builder = hosts(3);
+        IntStream.range(0, 4)
+                .forEach(vm -> builder.add(PlannerVm.named("vm", 10).on(0)));
+        PlannerPool pool = builder.build();
+
+        assertEquals(
+                Optional.of(new RebalanceStep(new Move(3, 0, 2), Goal.BALANCE)),
+                Rebalancing.next(pool, none(pool), 1, move -> move.vm() == 3 && move.to() == 2, PlannerLimits.QUICK));
+        assertEquals(Optional.empty(), Rebalancing.next(pool, none(pool), 1, move -> false, PlannerLimits.QUICK));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindEverySingleMigrationThatRestoresTheTarget() {
+        int restorable = 0;
+        for (long seed = 0; seed < 1_000; seed++) {
+            PlannerPool pool = random(new Random(seed));
+            if (tolerated(pool) == 0 && hasSingleCure(pool)) {
+                restorable++;
+                assertTrue(tolerated(Layout.after(pool, plan(pool, 1).moves())) >= 1, "seed " + seed);
+            }
+        }
+        assertTrue(restorable > 50, restorable + " pools");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNeverTolerateLessDuringOrAfterAStep() {
+        int moves = 0;
+        for (long seed = 0; seed < 300; seed++) {
+            PlannerPool pool = seed % 2 == 0 ? random(new Random(seed)) : RackToleranceTest.racked(seed);
+            for (RebalanceStep step : steps(pool, none(pool), 1)) {
+                Move move = step.move();
+                int before = Math.max(0, tolerated(pool));
+                PlannerPool during = pool.toBuilder()
+                        .set(move.vm(), pool.vm(move.vm()).migratingTo(move.to()))
+                        .build();
+                pool = Layout.after(pool, List.of(move));
+                assertTrue(Math.max(0, Math.min(tolerated(during), tolerated(pool))) >= before, "seed " + seed);
+                moves++;
+            }
+        }
+        assertTrue(moves > 100, moves + " moves");
+    }
+
+    private static boolean hasSingleCure(PlannerPool pool) {
+        return IntStream.range(0, pool.vmCount())
+                .anyMatch(vm -> IntStream.range(0, pool.hostCount())
+                        .filter(to -> to != pool.vm(vm).host()
+                                && pool.freeMib(to) >= pool.vm(vm).memoryMib())
+                        .anyMatch(to -> tolerated(Layout.after(
+                                        pool, List.of(new Move(vm, pool.vm(vm).host(), to))))
+                                >= 1));
+    }
+
+    /** Hosts of 100 MiB that are about two thirds full. */
+    private static PlannerPool random(Random random) {
+        int hosts = 3 + random.nextInt(3);
+        PlannerPool.Builder pool = hosts(hosts);
+        for (int host = 0; host < hosts; host++) {
+            for (int left = 45 + random.nextInt(40); left >= 5; ) {
+                int mib = 5 + random.nextInt(Math.min(left, 55) - 4);
+                pool.add(PlannerVm.named("vm", mib).on(host));
+                left -= mib;
+            }
+        }
+        return pool.build();
+    }
+
+    /** All hosts are 55 % full, so none has room for the largest VM. */
+    private static PlannerPool fragmented() {
+        PlannerPool.Builder pool = hosts(3);
+        pool.add(PlannerVm.named("large", 55).on(0));
+        for (int host = 1; host < 3; host++) {
+            for (int mib : new int[] {15, 20, 20}) {
+                pool.add(PlannerVm.named("small", mib).on(host));
+            }
+        }
+        return pool.build();
+    }
+
+    private static PlannerPool.Builder hosts(int count) {
+        PlannerPool.Builder pool = PlannerPool.builder();
+        IntStream.range(0, count).forEach(host -> pool.add(PlannerHost.of("h" + host, 100)));
+        return pool;
+    }
+
+    /** Takes steps until none helps, and moves no VM twice. */
+    private static List<RebalanceStep> steps(PlannerPool pool, List<VmPreference> preferences, int target) {
+        List<RebalanceStep> steps = new ArrayList<>();
+        BitSet moved = new BitSet();
+        while (true) {
+            Optional<RebalanceStep> step = Rebalancing.next(
+                    after(pool, steps), preferences, target, move -> !moved.get(move.vm()), PlannerLimits.QUICK);
+            if (step.isEmpty()) {
+                return steps;
+            }
+            steps.add(step.get());
+            moved.set(step.get().move().vm());
+        }
+    }
+
+    private static PlannerPool after(PlannerPool pool, List<RebalanceStep> steps) {
+        return Layout.after(pool, steps.stream().map(RebalanceStep::move).toList());
+    }
+
+    private static Rebalancing plan(PlannerPool pool, int target) {
+        return Rebalancing.of(pool, none(pool), target, PlannerLimits.QUICK);
+    }
+
+    private static List<VmPreference> none(PlannerPool pool) {
+        return Collections.nCopies(pool.vmCount(), VmPreference.NONE);
+    }
+
+    private static int tolerated(PlannerPool pool) {
+        return new SearchingPlanner().toleratedHostFailures(pool);
+    }
+}
