@@ -12,6 +12,7 @@ import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.faults.Verb;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +38,8 @@ import org.junit.jupiter.api.TestFactory;
  */
 class ScenarioTest {
     private static final Path FOLDER = Path.of("src/test/resources/scenarios");
-    private static final Pattern LISTED = Pattern.compile("^\\| \\[([a-z0-9-]+)]\\(");
+    private static final String INDEX_HEAD = "| Scenario | Hosts | Rules | What happens |\n|---|---|---|---|\n";
+    private static final Pattern FOLDER_README = Pattern.compile("(?s)# ([^\n]+)\n\n.+\nRules?: (.+?)\\.?\n(\n.*)?");
     private static final Pattern TURN = Pattern.compile(" *[0-9.]+  (\\S+) +(.*)");
     private static final Pattern SERIAL = Pattern.compile("0 serial-disks(?:.* seed ([0-9]+))?.*");
     private static final String ONLY = System.getProperty("liveset.scenarios", ".*");
@@ -89,19 +91,32 @@ class ScenarioTest {
     }
 
     @Test
-    void shouldListEveryScenarioInTheIndexAndExplainItInItsFolder() throws IOException {
-        Set<String> listed = new TreeSet<>();
-        for (String line : Files.readAllLines(FOLDER.resolve("README.md"))) {
-            Matcher row = LISTED.matcher(line);
-            if (row.find()) {
-                assertTrue(listed.add(row.group(1)), () -> row.group(1) + " is listed twice");
-            }
+    void shouldHaveTheIndexThatTheFoldersGive() throws IOException {
+        Path page = FOLDER.resolve("README.md");
+        String text = Files.readString(page);
+        StringBuilder generated = new StringBuilder(text.substring(0, text.indexOf(INDEX_HEAD) + INDEX_HEAD.length()));
+        for (String folder : new TreeSet<>(folders())) {
+            generated.append(indexRow(folder));
         }
-        assertEquals(new TreeSet<>(folders()), listed);
-        for (String folder : folders()) {
-            List<String> lines = Files.readAllLines(FOLDER.resolve(folder).resolve("README.md"));
-            assertTrue(lines.size() > 2 && lines.get(0).startsWith("# "), folder);
+        if (WRITE) {
+            Files.writeString(page, generated);
         }
+        assertEquals(generated.toString(), Files.readString(page), "run with -Dliveset.scenarios.write=true");
+    }
+
+    private static String indexRow(String folder) throws IOException {
+        Matcher readme =
+                FOLDER_README.matcher(Files.readString(FOLDER.resolve(folder).resolve("README.md")));
+        assertTrue(readme.matches(), () -> folder + "/README.md needs a title, a text, and a paragraph \"Rules: ...\"");
+        Properties setup = new Properties();
+        setup.load(new StringReader(Files.readString(FOLDER.resolve(folder).resolve("setup.properties"))));
+        return "| [%s](%s/README.md) | %s | %s | %s |\n"
+                .formatted(
+                        folder,
+                        folder,
+                        setup.getProperty("hosts", "3").replaceAll("[, ]+", ", "),
+                        readme.group(2).replace('\n', ' '),
+                        readme.group(1));
     }
 
     @Test
