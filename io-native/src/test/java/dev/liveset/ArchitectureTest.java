@@ -93,7 +93,7 @@ class ArchitectureTest {
             Map.entry("failover.targets", Set.of("failover")),
             Map.entry("recovery", Set.of("", "failover")),
             Map.entry("recovery.settings", Set.of("", "recovery")),
-            Map.entry("recovery.moves", Set.of("", "recovery")),
+            Map.entry("recovery.moves", Set.of("", "failover", "recovery")),
             Map.entry("recovery.drain", Set.of("", "failover", "failover.targets", "recovery", "recovery.settings")),
             Map.entry("recovery.runs", Set.of("", "recovery")),
             Map.entry("recovery.support", Set.of("recovery")),

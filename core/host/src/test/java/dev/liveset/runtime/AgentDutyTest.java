@@ -181,6 +181,7 @@ class AgentDutyTest {
                         new DirectExecutor(),
                         new DirectExecutor(),
                         new DirectExecutor(),
+                        new DirectExecutor(),
                         event -> {}),
                 new PowerCalls(pool.hosts(), host -> null, answers::add, machine.threads("lab1", 2, 2)),
                 new EventDispatcher(

@@ -70,6 +70,8 @@ interface Operations {
 
     CompletableFuture<RebalancePlan> planRebalance();
 
+    CompletableFuture<Optional<String>> rebalanceAdvice();
+
     CompletableFuture<CommandResult> rebalance(RebalancePlan plan);
 
     CompletableFuture<String> export();

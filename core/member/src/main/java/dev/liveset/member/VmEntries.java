@@ -7,6 +7,7 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.AutoMoves;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -88,8 +89,20 @@ record VmEntries(VmRecord vm, PoolTable table, long millis) {
 
     JournalEntry migrated(JournalEntry last, Run run) {
         String what = "migrated from " + last.get(Field.HOST_NAME) + " to "
-                + run.host().name() + ".";
+                + run.host().name() + purposeOf(run) + ".";
         return running(JournalEvent.Type.VM_MIGRATED, last, run, what);
+    }
+
+    /** Returns why the pool has moved the VM of its own accord, or nothing. */
+    private String purposeOf(Run run) {
+        return Optional.ofNullable(run.permit())
+                .flatMap(permit -> AutoMoves.goalOf(vm, permit))
+                .map(goal -> switch (goal) {
+                    case TARGET -> " to restore the failure target";
+                    case RULE -> " for a placement rule";
+                    case BALANCE -> " to even out the use of memory";
+                })
+                .orElse("");
     }
 
     /** Returns the entry that ends the run which {@code last} has begun. */

@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 enum PlainSetting {
     MOVES_AT_ONCE(Scope.POOL, Attributes.MOVES_AT_ONCE, "[1-8]", "2"),
     RETURN_VMS(Scope.POOL, Attributes.RETURN_VMS, "yes|no", "no"),
-    MAINTENANCE(Scope.VM, Attributes.MAINTENANCE, "migrate|restart|stop", "migrate");
+    MAINTENANCE(Scope.VM, Attributes.MAINTENANCE, "migrate|restart|stop", "migrate"),
+    REBALANCE(Scope.POOL, "rebalance", "auto|off", "off"),
+    STAYS_PUT(Scope.VM, "stays-put", "yes|no", "no");
 
     private final Scope scope;
     private final String key;
@@ -40,8 +42,10 @@ enum PlainSetting {
     /** Returns the stored value for what an operator wrote. It is empty for the default. */
     String parse(String written) {
         String value = written.strip().toLowerCase(Locale.ROOT);
-        if (this == RETURN_VMS) {
+        if (form.equals("yes|no")) {
             value = Attribute.flag(value);
+        } else if (this == REBALANCE) {
+            value = Attribute.flag(value).equals("yes") ? "auto" : Attribute.flag(value);
         }
         if (value.isEmpty() || value.equals("none") || value.equals(defaultValue)) {
             return "";

@@ -8,6 +8,7 @@ import dev.liveset.agent.Input;
 import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.Probe.Outcome;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.DirectExecutor;
 import java.io.IOException;
@@ -34,6 +35,7 @@ class ProbeCallsTest {
                 DaemonThreads.pool("guest", 1, 8),
                 DaemonThreads.pool("disk", 1, 8),
                 new DirectExecutor(),
+                DaemonThreads.pool("rebalancing", 1, 1),
                 answers::add);
     }
 
@@ -63,6 +65,22 @@ class ProbeCallsTest {
         expect(1, Outcome.UNKNOWN);
         calls.start(0, HOST, 2);
         expect(2, Outcome.FAILED);
+    }
+
+    @Test
+    void shouldPlanAFailoverWhileARebalancingIsBeingSearchedFor() throws InterruptedException {
+        use(probe -> {
+            probe.work().run();
+            return true;
+        });
+        AutoMoves.Search search = gate::acquireUninterruptibly;
+        calls.start(0, new Probe(Probe.Kind.PLAN, null, search), 1);
+
+        calls.start(0, new Probe(Probe.Kind.PLAN, null, () -> {}), 2);
+
+        expect(2, Outcome.PASSED);
+        gate.release();
+        expect(1, Outcome.PASSED);
     }
 
     @Test

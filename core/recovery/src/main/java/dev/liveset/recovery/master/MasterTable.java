@@ -318,6 +318,11 @@ public final class MasterTable {
         dirty |= !text.equals(before == null ? "" : before);
     }
 
+    void dropNotes(VmNote kind) {
+        dirty |= !notes(kind).isEmpty();
+        notes(kind).clear();
+    }
+
     /** Adds as many notes as fit. VMs and settings come first. */
     private List<VmRecord> withNotes(RecoveryView view) {
         List<VmRecord> noted = new ArrayList<>(vms);

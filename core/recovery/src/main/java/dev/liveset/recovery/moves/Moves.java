@@ -91,7 +91,7 @@ public final class Moves {
         return !note.isEmpty() && note.endsWith(idOf(permit)) ? hostBeforePermit(note) : -1;
     }
 
-    private static int hostBeforePermit(String note) {
+    static int hostBeforePermit(String note) {
         int end = note.indexOf(':');
         return end < 0 ? -1 : host(note.substring(0, end));
     }

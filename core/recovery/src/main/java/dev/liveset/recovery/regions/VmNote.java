@@ -2,6 +2,7 @@ package dev.liveset.recovery.regions;
 
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 
@@ -20,7 +21,11 @@ public enum VmNote {
     /** The VM's migration to its home has failed too often to be tried again without a command. */
     GIVEN_UP(Moves.GIVEN_UP),
     /** What the VM's host has against migrating it. */
-    MOBILITY(MobilityNote.KEY);
+    MOBILITY(MobilityNote.KEY),
+    /** The VM is moving in the present round of automatic rebalancing, or has done so. */
+    REBALANCED(AutoMoves.NOTE),
+    /** The minutes for which automatic rebalancing leaves the VM alone. */
+    LEFT_ALONE("left-alone");
 
     private final String prefix;
 

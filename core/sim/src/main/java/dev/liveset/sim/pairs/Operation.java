@@ -15,6 +15,8 @@ enum Operation implements Happening {
     MIGRATE(Target.EACH_HOST, State.IDLE, 10, 20.5, 24),
     /** Another tool migrates a VM to the host. */
     MIGRATE_BY_HAND(Target.ONE_HOST, State.IDLE, 1, 2.1, 6),
+    /** Turns automatic rebalancing on. The pool migrates a VM to the host five minutes later. */
+    REBALANCE(Target.ONE_HOST, State.EMPTY, 290, 299, 310, 320.5, 324),
     EVACUATE(Target.ONE_HOST, State.IDLE, 10, 20.5, 24),
     MAINTENANCE(Target.EACH_HOST, State.IDLE, 10, 21, 24),
     HOST_ON(Target.ONE_HOST, State.IN_MAINTENANCE, 2, 8),
@@ -82,6 +84,7 @@ enum Operation implements Happening {
             case RESTART_VM -> pool.restartVm(host);
             case RELEASE_VM -> pool.releaseVm(host);
             case MIGRATE_BY_HAND -> pool.migrateByHandTo(host);
+            case REBALANCE -> pool.rebalanceAutomatically();
             case EVACUATE -> pool.evacuate(host);
             case MIGRATE -> pool.migrateFrom(host);
             case MAINTENANCE -> pool.maintenance(host);

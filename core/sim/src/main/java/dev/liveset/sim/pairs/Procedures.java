@@ -174,6 +174,10 @@ final class Procedures {
                 operations -> operations.setVm(vmOn(host).uuid(), Map.of("prefer", host.name(), "failback", "yes")));
     }
 
+    CompletableFuture<Boolean> rebalanceAutomatically() {
+        return order(operations -> operations.setPool("rebalance", "auto"));
+    }
+
     CompletableFuture<Boolean> enableHa(boolean enabled) {
         return order(operations -> operations.setPool("ha", enabled ? "yes" : "no"));
     }

@@ -17,18 +17,20 @@ enum State implements Happening {
     SUSPENDED,
     /** Its VM returns to the host whenever it can. */
     PREFERRED,
+    /** Its VMs were moved away. */
+    EMPTY,
     HA_IS_OFF,
     POOL_IS_OFF,
     IDLE;
 
     @Override
     public Target target() {
-        return compareTo(PREFERRED) <= 0 ? Target.ONE_HOST : Target.POOL;
+        return compareTo(EMPTY) <= 0 ? Target.ONE_HOST : Target.POOL;
     }
 
     @Override
     public boolean needsPoolVms() {
-        return this == PREFERRED || this == POOL_IS_OFF;
+        return this == PREFERRED || this == EMPTY || this == POOL_IS_OFF;
     }
 
     @Override
@@ -46,6 +48,7 @@ enum State implements Happening {
             case REMOVED -> List.of(() -> pool.shutDown(host), () -> pool.remove(host));
             case SUSPENDED -> List.of(() -> pool.suspend(host));
             case PREFERRED -> List.of(() -> pool.prefer(host));
+            case EMPTY -> List.of(() -> pool.evacuate(host));
             case HA_IS_OFF -> List.of(() -> pool.enableHa(false));
             case POOL_IS_OFF -> List.of(pool::poolOff);
             case IDLE -> List.of();

@@ -7,10 +7,14 @@ import dev.liveset.daemon.control.Verb;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Renders the commands that only show the pool, in the daemon and in the command line alike. */
 public final class Reports {
+    private static final long ADVICE_SECONDS = 3;
+
     private static final Set<Verb> VERBS = EnumSet.of(Verb.STATUS, Verb.WHY, Verb.VM_LIST, Verb.HOST_LIST, Verb.HA_MAX);
 
     private Reports() {}
@@ -28,9 +32,20 @@ public final class Reports {
             case VM_LIST -> json ? status.vmsJson() : status.vms();
             case HOST_LIST -> json ? status.hostsJson() : status.hosts();
             case HA_MAX -> status.max(json);
-            default -> json ? status.statusJson() : status.status(request.has(Flag.VERBOSE));
+            default -> json ? status.statusJson() : status.status(request.has(Flag.VERBOSE)) + advice(pool);
         };
         return Reply.done(text.stripTrailing());
+    }
+
+    /** The status does not depend on the advice, which an older host lacks, and which can take long in a large pool. */
+    private static String advice(Pool pool) {
+        return pool.operations()
+                .rebalanceAdvice()
+                .exceptionally(failure -> Optional.empty())
+                .completeOnTimeout(Optional.empty(), ADVICE_SECONDS, TimeUnit.SECONDS)
+                .join()
+                .map(gain -> "\nAdvice: " + gain + "\n  To see them: liveset rebalance\n")
+                .orElse("");
     }
 
     private static String why(Request request, Pool pool, PoolView view) {

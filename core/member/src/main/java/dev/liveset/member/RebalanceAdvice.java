@@ -1,0 +1,73 @@
+package dev.liveset.member;
+
+import dev.liveset.HostSet;
+import dev.liveset.Words;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.Rebalancing;
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Imbalance;
+import dev.liveset.failover.targets.Targets;
+import dev.liveset.recovery.PlacementRules;
+import dev.liveset.recovery.moves.Moves;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+
+/** Says what a rebalancing would gain, if that is much. A pool in good shape costs no search. */
+final class RebalanceAdvice {
+    private RebalanceAdvice() {}
+
+    /** The picture must have the manifests. */
+    static Optional<String> of(PoolPicture picture) {
+        Placements placements = Placements.of(picture);
+        PlannerPool before = picture.planned();
+        int broken = placements.countBrokenRules();
+        boolean missesTarget = placements.target() > 0 && picture.tolerates() < placements.target();
+        if (isChanging(picture) || broken == 0 && !missesTarget && !Imbalance.isLarge(before)) {
+            return Optional.empty();
+        }
+        Rebalancing plan = placements.rebalancing();
+        PlannerPool.Builder moved = before.toBuilder();
+        plan.moves().forEach(move -> moved.set(move.vm(), before.vm(move.vm()).on(move.to())));
+        PlannerPool after = moved.build();
+        List<String> gains = new ArrayList<>();
+        if (missesTarget && tolerated(after, picture) >= placements.target()) {
+            gains.add("let the pool tolerate " + Words.count(placements.target(), "host failure") + " again");
+        }
+        if (plan.stillBroken().size() < broken) {
+            gains.add("restore " + Words.count(broken - plan.stillBroken().size(), "placement rule"));
+        }
+        if (plan.moves().stream().anyMatch(move -> Imbalance.isLarge(before, move)) && gap(after) < gap(before)) {
+            gains.add("even out the hosts' memory in use from " + loads(before) + " to " + loads(after));
+        }
+        return gains.isEmpty() || plan.moves().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Words.count(plan.moves().size(), "migration") + " would " + String.join(", and ", gains) + ".");
+    }
+
+    private static int tolerated(PlannerPool pool, PoolPicture picture) {
+        BitSet unfit =
+                PlacementRules.unfit(picture.table().vms(), picture.status().liveset());
+        return new Targets(0, false, unfit, picture.mostAtOnce()).tolerated(pool, new SearchingPlanner());
+    }
+
+    private static boolean isChanging(PoolPicture picture) {
+        return picture.intent().draining() != HostSet.EMPTY
+                || picture.table().vms().stream().anyMatch(vm -> vm.move() != null || Moves.home(vm) >= 0);
+    }
+
+    private static double gap(PlannerPool pool) {
+        DoubleSummaryStatistics loads = Imbalance.loads(pool);
+        return loads.getMax() - loads.getMin();
+    }
+
+    private static String loads(PlannerPool pool) {
+        DoubleSummaryStatistics loads = Imbalance.loads(pool);
+        long least = Math.round(100 * loads.getMin());
+        long most = Math.round(100 * loads.getMax());
+        return (least == most ? "" : least + "-") + most + "%";
+    }
+}

@@ -1,0 +1,423 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.LivesetException;
+import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Member;
+import dev.liveset.member.MemberState;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Setting;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmBusyException;
+import dev.liveset.recovery.VmMove;
+import dev.liveset.sim.faults.SimAction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The advice to rebalance, and {@code rebalance=auto}. The pool has three hosts with 64 GiB each. */
+@Tag("slow")
+class AutoRebalanceTest {
+    private final Map<String, UUID> vms = new LinkedHashMap<>();
+    private final Set<String> busy = new HashSet<>();
+    private final Set<String> broken = new HashSet<>();
+
+    /** The VM of each migration that was tried. */
+    private final List<String> tried = new ArrayList<>();
+
+    private TestPool pool = TestPool.of(3)
+            .asShipped()
+            .eachHost((host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), 65_536));
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    @Test
+    void shouldOnlyAdviseUnlessItIsTurnedOn() {
+        leaveEmpty();
+        minutes(12);
+
+        assertEquals(List.of(), tried);
+        assertEquals(List.of(), view().problems());
+        assertEquals(
+                Optional.of("2 migrations would even out the hosts' memory in use from 0-38% to 25%."),
+                pool.await(operations().rebalanceAdvice()));
+
+        done(operations().rebalance(pool.await(operations().planRebalance())));
+        assertEquals(Optional.empty(), pool.await(operations().rebalanceAdvice()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h1", "h2", "h3"})
+    void shouldFillARepairedHostAndThenRest(String host) {
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 8, "h" + (1 + number % 3)));
+        turnOn();
+        failAndRepair(host);
+        minutes(4);
+        assertEquals(List.of(), tried);
+
+        pool.every(Duration.ofSeconds(1), () -> assertTrue(migrating() <= 1));
+        minutes(3);
+        assertEquals(List.of(2, 2, 2), counts());
+        assertTrue(told(tried.get(0)).endsWith(host + " to even out the use of memory."), told(tried.get(0)));
+
+        minutes(20);
+        assertEquals(2, tried.size());
+        assertEquals(8, vms.values().stream().mapToInt(pool::bootsOf).sum());
+    }
+
+    @Test
+    void shouldRestoreABrokenRule() {
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 4, "h" + (1 + number % 3)));
+        done(operations().setVm(vms.get("vm0"), Map.of("group", "1")));
+        done(operations().setVm(vms.get("vm3"), Map.of("group", "1")));
+        turnOn();
+        assertTrue(pool.await(operations().rebalanceAdvice()).orElseThrow().contains("restore 1 placement rule"));
+
+        minutes(8);
+
+        assertEquals(List.of(), view().problems());
+        assertTrue(told(tried.get(0)).endsWith("for a placement rule."), told(tried.get(0)));
+    }
+
+    @Test
+    void shouldRestoreAMissedTarget() {
+        done(operations().setPool("admission-control", "no"));
+        start("large", 35, "h1");
+        IntStream.range(0, 10).forEach(number -> start("vm" + number, 7, "h" + (2 + number % 2)));
+        assertEquals(0, view().failuresTolerated().orElseThrow());
+        assertEquals(
+                Optional.of("1 migration would let the pool tolerate 1 host failure again."),
+                pool.await(operations().rebalanceAdvice()));
+
+        turnOn();
+        minutes(20);
+
+        assertEquals(1, view().failuresTolerated().orElseThrow());
+        assertEquals(1, tried.size());
+        assertTrue(told(tried.get(0)).endsWith("to restore the failure target."), told(tried.get(0)));
+    }
+
+    @Test
+    void shouldLeaveASmallImbalanceAlone() {
+        IntStream.range(0, 11).forEach(number -> start("vm" + number, 4, number < 2 ? "h1" : "h" + (1 + number % 3)));
+        assertFalse(pool.await(operations().planRebalance()).moves().isEmpty());
+        turnOn();
+        minutes(12);
+
+        assertEquals(List.of(), tried);
+        assertEquals(Optional.empty(), pool.await(operations().rebalanceAdvice()));
+    }
+
+    @Test
+    void shouldLeaveAloneAVmThatOptsOutOrWasPlaced() {
+        start("out", 8, "h1", "stays-put=yes");
+        start("placed", 8, "h2");
+        turnOn();
+        done(operations().migrate(vms.get("placed"), host("h1")).done());
+        start("new", 8, "h1");
+        tried.clear();
+        changeMaster();
+        minutes(12);
+        assertEquals(List.of(), tried);
+
+        done(operations().update(vms.get("out"), spec -> spec.staysPut(false)));
+        minutes(8);
+        assertEquals(List.of("out"), tried);
+    }
+
+    @Test
+    void shouldLeaveAPausedVmAloneUntilItIsResumed() {
+        pool.close();
+        pool = TestPool.of(3).asShipped().migrateLive(Duration.ofSeconds(5));
+        start("out", 8, "h1", "stays-put=yes");
+        start("paused", 8, "h1");
+        pool.play("pause-vm 2");
+        turnOn();
+        minutes(8);
+        assertEquals(2, counts().get(0));
+
+        pool.play("pause-vm 2");
+        minutes(8);
+        assertEquals(1, counts().get(0));
+    }
+
+    @Test
+    @Tag("release")
+    void shouldMoveAPlacedVmAfterADayEvenIfTheMasterChanges() {
+        turnOn();
+        start("one", 8, "h1");
+        start("two", 8, "h1");
+        for (int hour = 0; hour < 24; hour += 6) {
+            minutes(6 * 60);
+            changeMaster();
+        }
+        assertEquals(List.of(), tried);
+
+        minutes(75);
+        assertEquals(1, tried.size());
+    }
+
+    @Test
+    void shouldTryABusyVmAgainLaterAndOthersMeanwhile() {
+        leaveEmpty();
+        busy.addAll(vms.keySet());
+        turnOn();
+        minutes(15);
+        assertEquals(6, tried.size());
+
+        busy.clear();
+        minutes(30);
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldStopSendingToAHostThatTakesNoMigrationUntilItHasHadAMaintenance() {
+        leaveEmpty();
+        broken.add("h3");
+        turnOn();
+        minutes(8);
+        changeMaster();
+        minutes(12);
+        assertEquals(3, Set.copyOf(tried).size());
+        assertEquals(3, tried.size());
+        assertEquals(6, vms.values().stream().mapToInt(pool::bootsOf).sum());
+
+        broken.clear();
+        done(operations().beginMaintenance(host("h3")));
+        done(operations().awaitMaintenance(host("h3")));
+        done(operations().endMaintenance(host("h3")));
+        minutes(8);
+        assertNotEquals(0, counts().get(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h1", "h3"})
+    void shouldSendNothingToAHostThatHasFailedTwice(String host) {
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 8, "h" + (1 + number % 3)));
+        turnOn();
+        failAndRepair(host);
+        minutes(1);
+        failAndRepair(host);
+        minutes(15);
+        assertEquals(List.of(), tried);
+
+        done(operations().setPool("rebalance", "off"));
+        turnOn();
+        minutes(8);
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldNotCountABlackoutAgainstTheHosts() {
+        leaveEmpty();
+        turnOn();
+        for (int blackout = 0; blackout < 2; blackout++) {
+            pool.play("power-off-together all for 20");
+            minutes(3);
+        }
+        minutes(8);
+
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldFinishARoundUnderANewMaster() {
+        IntStream.range(0, 12).forEach(number -> start("vm" + number, 2, "h" + (1 + number % 2)));
+        turnOn();
+        pool.runUntil(() -> migrating() == 1, Duration.ofMinutes(7));
+
+        changeMaster();
+        minutes(3);
+
+        assertEquals(List.of(4, 4, 4), counts());
+        assertEquals(4, tried.size());
+    }
+
+    @Test
+    void shouldRestWhileHaIsOff() {
+        leaveEmpty();
+        done(operations().setPool("ha", "no"));
+        turnOn();
+        minutes(12);
+        assertEquals(List.of(), tried);
+
+        done(operations().setPool("ha", "yes"));
+        minutes(8);
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldRestWhileAHostRunsAnOlderRelease() {
+        leaveEmpty();
+        pool.play("last-release h3 for 720", "1 reset h3");
+        minutes(1);
+        turnOn();
+        minutes(12);
+        assertEquals(List.of(), tried);
+
+        pool.play("reset h3");
+        minutes(8);
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldLeaveAMaintenanceAndItsReturnsToThemselves() {
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 8, "h" + (1 + number % 3)));
+        turnOn();
+        done(operations().beginMaintenance(host("h3")));
+        minutes(10);
+        done(operations().endMaintenance(host("h3")));
+        done(operations().awaitReturn(host("h3")));
+        minutes(10);
+
+        assertEquals(
+                List.of("vm2", "vm2", "vm5", "vm5"), tried.stream().sorted().toList());
+        assertFalse(told("vm2").contains("even out"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, auto", "yes, auto", "ON, auto", "off, off", "no, off", "none, off"})
+    void shouldTakeTheUsualSpellings(String written, String value) {
+        turnOn();
+        done(operations().setPool("rebalance", written));
+
+        assertEquals(value, Setting.valuesOf(view()).get("rebalance"));
+        assertTrue(assertThrows(LivesetException.class, () -> operations().setPool("rebalance", "often"))
+                .getMessage()
+                .contains("auto or off"));
+    }
+
+    @Test
+    void shouldKeepTheSettingsButNoNoteInAnExport() {
+        start("out", 8, "h1", "stays-put=true");
+        turnOn();
+        start("placed", 8, "h1");
+        String export = pool.await(operations().export());
+        done(operations().setVm(vms.get("out"), Map.of("stays-put", "none")));
+        done(operations().setPool("rebalance", "off"));
+
+        done(operations().restore(export.lines().toList()));
+
+        assertEquals(export, pool.await(operations().export()));
+        assertTrue(view().vm("out").orElseThrow().spec().staysPut());
+        assertTrue(export.contains("stays-put=yes") && export.contains("rebalance=auto"), export);
+        assertFalse(export.contains("left-alone") || export.contains("failing"), export);
+    }
+
+    private void checkMove(VmMove move) throws IOException {
+        tried.add(move.vm().name());
+        if (busy.contains(move.vm().name())) {
+            throw new VmBusyException("a backup is running");
+        } else if (broken.contains(move.to().name())) {
+            throw new IOException("the connection was refused");
+        }
+    }
+
+    /** Puts three VMs each on h1 and h2. */
+    private void leaveEmpty() {
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 8, "h" + (1 + number % 2)));
+    }
+
+    private void changeMaster() {
+        String master = view().master().orElseThrow().name();
+        done(pool.member(master).host().yieldMaster(Duration.ofSeconds(10)));
+        pool.run(Duration.ofSeconds(15));
+        assertNotEquals(master, view().master().orElseThrow().name());
+    }
+
+    private void turnOn() {
+        done(operations().setPool("rebalance", "auto"));
+    }
+
+    private void failAndRepair(String host) {
+        pool.play("power-off " + host);
+        minutes(2);
+        pool.play("power-on " + host).runUntil(() -> isOnline(pool.host(host)));
+    }
+
+    private void start(String name, int gib, String host, String... settings) {
+        UUID vm = SimAction.vm(vms.size() + 1).uuid();
+        vms.put(name, vm);
+        Map<String, String> values = Stream.of(settings)
+                .map(setting -> setting.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        done(operations().add(vm, name, gib * 1024L, values));
+        done(operations().start(vm, host(host)).done());
+    }
+
+    private List<Integer> counts() {
+        return pool.hosts().stream().map(host -> host.runningVms().size()).toList();
+    }
+
+    private long migrating() {
+        return member().host().status().table().vms().stream()
+                .filter(vm -> vm.move() != null)
+                .count();
+    }
+
+    /** Returns the journal's sentence about the VM's last migration. */
+    private String told(String vm) {
+        return member().journal().history(vms.get(vm)).stream()
+                .filter(event -> event.type() == JournalEvent.Type.VM_MIGRATED)
+                .map(JournalEvent::message)
+                .reduce("", (earlier, later) -> later);
+    }
+
+    private static boolean isOnline(TestHost host) {
+        return host.isRunning() && host.member().state() == MemberState.ONLINE;
+    }
+
+    private Member member() {
+        return pool.start().hosts().stream()
+                .filter(AutoRebalanceTest::isOnline)
+                .findFirst()
+                .orElseThrow()
+                .member();
+    }
+
+    private PoolView view() {
+        return pool.await(member().view());
+    }
+
+    private PoolOperations operations() {
+        return member().operations();
+    }
+
+    private UUID host(String name) {
+        return pool.host(name).id();
+    }
+
+    private void done(CompletableFuture<CommandResult> command) {
+        pool.await(command).orThrow();
+    }
+
+    private void minutes(int minutes) {
+        pool.run(Duration.ofMinutes(minutes));
+    }
+}
