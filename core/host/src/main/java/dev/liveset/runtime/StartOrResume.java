@@ -17,8 +17,9 @@ import java.util.UUID;
  *
  * @param start the incarnation
  * @param former the resume record of the earlier process, or null for a new incarnation
+ * @param followsUnarmed whether the last agent ran in this boot of the machine, and had no watchdog to hand over
  */
-record StartOrResume(IncarnationFile.Start start, LifeNote former) {
+record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean followsUnarmed) {
     /** Throws {@link LivesetException} if the host must stay out of the pool or its files are unusable. */
     static StartOrResume begin(
             HostSpec spec, Machine machine, HostFiles files, IncarnationFile incarnations, UUID bootId) {
@@ -34,7 +35,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
                 && takeUp(spec, files, former)) {
             // The record first: if this process dies in between, the next one must not take it for a later agent.
             machine.resumeNotes().begin(files, spec.pool(), bootId, former.incarnation, former);
-            return new StartOrResume(incarnations.goOn(former.incarnation, process + 1, bootId), former);
+            return new StartOrResume(incarnations.goOn(former.incarnation, process + 1, bootId), former, false);
         }
         if (!spec.letIn() && spec.pool().mode() == PoolConfig.Mode.STRICT) {
             Quarantine.check(files, self, spec.pool().idsOf(spec.pool().allHosts()), machine.wallClockMillis());
@@ -57,7 +58,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former) {
         }
         IncarnationFile.Start start = incarnations.next(machine.wallClockMillis(), bootId);
         machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), null);
-        return new StartOrResume(start, null);
+        return new StartOrResume(start, null, former != null && former.deadlineNanos == 0 && !former.fenced);
     }
 
     /** Predicts, before the start, whether the host will resume with an unchanged configuration. */

@@ -233,6 +233,35 @@ class ReasonsTest extends ShippedPool {
         assertTrue(said.contains("no host that may run it takes VMs now") && !said.contains("lacks"), said);
     }
 
+    private List<String> crashes() {
+        return pool.journal().history().stream()
+                .filter(event -> event.message().contains("came back after"))
+                .map(JournalEvent::hostName)
+                .toList();
+    }
+
+    @Test
+    void shouldReportAPowerFailureButNoChangeOrUpgradeAsOneWhileHaIsOff() {
+        begin(3).spareMachines(1);
+        start("db", 4, "h2");
+        done(operations().enableHa(false));
+        pass(15);
+        pool.await(pool.member("h2").handOver());
+        pool.play("power-on h2");
+        pass(60);
+        TestHost added = pool.newMachine();
+        var admitted = pool.member("h1").admit(added.id(), added.name());
+        pool.play("power-on " + added.name());
+        pool.await(admitted);
+        pass(120);
+        assertEquals(List.of(), crashes());
+        assertEquals(List.of(), pages());
+
+        pool.play("power-off h3 for 30");
+        pass(90);
+        assertEquals(List.of("h3"), crashes());
+    }
+
     @Test
     void shouldShowNoHostAsUnarmedWhileItsWatchdogRuns() {
         begin(3);
