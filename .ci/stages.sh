@@ -148,11 +148,16 @@ stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.ja
 first_seed() { echo $(($(version | cksum | cut -d' ' -f1) % 100000 * 10000)); }
 
 stage_nights() {
-    local first method=shouldGo
+    local first method count=300
     first=$(first_seed)
-    [[ $1 == death ]] && method=shouldRun
+    case $1 in
+        quiet) method=shouldGo ;;
+        death) method=shouldRun ;;
+        plan) method=shouldDo ;;
+        damage) method=shouldStop count=100 ;;
+    esac
     slow_tests -pl core/sim -am -Dtest="NightsTest#$method*" -Dsurefire.failIfNoSpecifiedTests=false \
-        -Dliveset.nights="$((first + 1))-$((first + 300))"
+        -Dliveset.nights="$((first + 1))-$((first + count))"
 }
 
 stage_years() {
