@@ -76,6 +76,7 @@ final class Conditions {
                         moment.anyHost(host -> host.name().equals(vm.host()) && host.absence() == Absence.SUSPENSION),
                 VM_ON_SUSPENDED_HOST);
         vm(Conditions::mayBeInDoubt, VM_STATE_UNKNOWN);
+        vm((vm, moment) -> vm.runs() && vm.guest().kind() == Guest.Kind.DEVICE, VM_RETURN_GIVEN_UP);
         pool(Conditions::hasSharedHost, VM_MISPLACED);
 
         // No episode causes these, so each of them is false.
@@ -85,6 +86,7 @@ final class Conditions {
         pool(moment -> false, STORAGE_WARNING, STATEFILE_RESTORED, STATE_DIRECTORY_FULL, NETWORK_DOWN, PACKETS_LOST);
         pool(moment -> false, VM_ANTI_AFFINITY, VM_HUNG, VM_KEEPS_ENDING, VM_ENDED_OFTEN, VM_DISK_LOST, VM_DISK_FULL);
         pool(moment -> false, VM_GONE, VM_UNFIT_HOSTS, VM_CANNOT_RESTART, VM_UNMANAGED, VM_PAUSED, VM_RAN_TWICE);
+        pool(moment -> false, HOST_DRAIN_WAITS, HOST_DRAIN_OVERDUE, VM_MOVE_PENDING, VM_MOVE_BLOCKED);
         pool(moment -> false, VM_UNMIRRORED, VM_HELD, VM_STOP_FAILING);
     }
 
