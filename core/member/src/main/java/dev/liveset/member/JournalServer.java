@@ -91,7 +91,8 @@ final class JournalServer {
                         .filter(event -> Arrays.compare(key(event), from) > 0)
                         .sorted(Comparator.comparing(JournalServer::key, Arrays::compare))
                         .toList(),
-                last -> last.entry.stamp() + " " + last.entry.author() + " " + last.position());
+                last -> StoredEvent.entryOf(last).stamp() + " "
+                        + StoredEvent.entryOf(last).author() + " " + last.position());
     }
 
     private static long[] numbers(String text) {
@@ -100,11 +101,13 @@ final class JournalServer {
 
     /** Sorts like the history, in which the events of release 0.2.0 differ only in their positions. */
     private static long[] key(JournalEvent event) {
-        return new long[] {event.entry.stamp(), event.entry.author(), event.position()};
+        return new long[] {
+            StoredEvent.entryOf(event).stamp(), StoredEvent.entryOf(event).author(), event.position()
+        };
     }
 
     private static List<Line> page(List<JournalEvent> events, Function<JournalEvent, String> continuation) {
-        List<JournalEvent> first = JournalBatch.firstPage(events, event -> event.entry);
+        List<JournalEvent> first = JournalBatch.firstPage(events, StoredEvent::entryOf);
         List<Line> lines = new ArrayList<>(ValueText.ofEvents(first));
         if (first.size() < events.size()) {
             lines.add(JournalText.more(continuation.apply(first.get(first.size() - 1))));

@@ -35,7 +35,7 @@ final class JournalText {
     static JournalBatch batch(List<Line> lines) {
         return new JournalBatch(
                 ValueText.events(lines).stream()
-                        .map(event -> new JournalLog.Positioned(event.entry, event.position()))
+                        .map(event -> new JournalLog.Positioned(StoredEvent.entryOf(event), event.position()))
                         .toList(),
                 cursor(lines));
     }

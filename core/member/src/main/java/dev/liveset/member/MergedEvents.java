@@ -30,7 +30,7 @@ final class MergedEvents {
         List<JournalEvent> news = new ArrayList<>();
         boolean hasOldGap = false;
         for (JournalEvent event : events) {
-            JournalEntry entry = event.entry;
+            JournalEntry entry = StoredEvent.entryOf(event);
             long known = stampOfAuthor.getOrDefault(entry.author(), 0L);
             if (entry.author() < 0 && isWhole && event.position() <= firstEnd) {
                 hasOldGap |= event.type() == JournalEvent.Type.GAP;
@@ -56,7 +56,7 @@ final class MergedEvents {
      * change, each host shows the entry that it got first.
      */
     private Optional<JournalEvent> shown(JournalEvent event) {
-        JournalEntry entry = event.entry;
+        JournalEntry entry = StoredEvent.entryOf(event);
         JournalEntry state = stateOfTopic.get(entry.topic());
         boolean isLate = state != null && entry.stamp() < state.stamp();
         if (!isLate && !entry.topic().isEmpty()) {
@@ -71,6 +71,6 @@ final class MergedEvents {
     }
 
     static JournalEvent gap(long millis, long position) {
-        return JournalEvent.of(JournalEntry.of(JournalEvent.Type.GAP, millis, "Some events may be missing."), position);
+        return StoredEvent.of(JournalEntry.of(JournalEvent.Type.GAP, millis, "Some events may be missing."), position);
     }
 }

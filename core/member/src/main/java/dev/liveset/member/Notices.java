@@ -86,7 +86,8 @@ final class Notices {
                 .filter(failure -> failure.code() != VerdictCode.LEFT && failure.code() != VerdictCode.START_REFUSED)
                 .map(failure -> ofFailure(JournalEvent.Type.HOST_NOTICE, host, failure))
                 .filter(notice -> history.stream()
-                        .noneMatch(event -> event instanceof JournalEvent.HostEvent && isSame(event.entry, notice)))
+                        .noneMatch(event ->
+                                event instanceof JournalEvent.HostEvent && isSame(StoredEvent.entryOf(event), notice)))
                 .sorted(Comparator.comparingLong(JournalEntry::millis))
                 .toList();
     }

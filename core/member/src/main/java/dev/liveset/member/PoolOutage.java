@@ -72,7 +72,7 @@ record PoolOutage(long fromMillis, long untilMillis) {
         List<JournalEntry> ownWords = picture.hosts().stream()
                 .flatMap(host -> join(states::get, picture, host).stream())
                 .flatMap(joined ->
-                        history.stream().map(event -> event.entry).filter(entry -> isFailureAfter(entry, joined)))
+                        history.stream().map(StoredEvent::entryOf).filter(entry -> isFailureAfter(entry, joined)))
                 .toList();
         boolean isAnyLost = picture.hosts().stream()
                 .anyMatch(host -> join(states::get, picture, host).isPresent()
@@ -140,7 +140,7 @@ record PoolOutage(long fromMillis, long untilMillis) {
         return states.values().stream()
                 .filter(state -> state.get(Field.CODE).equals(Problem.Code.POOL_WAS_DOWN.name())
                         && Math.abs(nowMillis - state.millis()) < SHOWN_MILLIS)
-                .map(JournalEvent::problemIn)
+                .map(StoredEvent::problemIn)
                 .toList();
     }
 }

@@ -38,7 +38,7 @@ final class ProblemTimes {
     synchronized Problem date(Problem problem, UUID self, Map<String, JournalEntry> states, long nowMillis) {
         JournalEntry open = states.get(ProblemChanges.topic(problem, self));
         if (open != null && !(problem.isLocal() && problem.since().isPresent())) {
-            return problem.withSince(JournalEvent.problemIn(open)
+            return problem.withSince(StoredEvent.problemIn(open)
                     .since()
                     .map(Instant::toEpochMilli)
                     .orElse(nowMillis));

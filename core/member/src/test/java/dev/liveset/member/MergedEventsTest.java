@@ -15,13 +15,13 @@ class MergedEventsTest {
     }
 
     private static JournalEvent event(int author, long stamp, long previous, JournalEvent.Type type) {
-        return JournalEvent.of(new JournalEntry(author, stamp, previous, type, 0, Map.of()), stamp);
+        return StoredEvent.of(new JournalEntry(author, stamp, previous, type, 0, Map.of()), stamp);
     }
 
     /** Returns the stamps that the listener gets from a further host, with 0 for a gap. */
     private List<Long> moveTo(JournalEvent... journal) {
         return merged.add(List.of(journal), true).stream()
-                .map(event -> event.entry.stamp())
+                .map(event -> StoredEvent.entryOf(event).stamp())
                 .toList();
     }
 
