@@ -624,6 +624,17 @@ class VirshTableIT {
     }
 
     @Test
+    void theStartCheckRulesOutTheHostOfARunningVmWhoseMediumWasDeleted() throws Exception {
+        Path iso = Path.of(file("setup", "x".repeat(2048)));
+        startProtected("<disk type='file' device='cdrom'><source file='@setup'/><target dev='hdc'/></disk>");
+        assertEquals("", pair.host(here).inspect(vm).orElseThrow().obstacle());
+
+        Files.delete(iso);
+
+        assertHas(obstacle(Files.readString(shared(".xml")) + "\n"), "the ISO file");
+    }
+
+    @Test
     void aStoragePoolWithAutostartIsStartedWhenItsStorageComesButNotAfterAStop() throws Exception {
         String disk = disk().replace("'file'", "'volume'").replace("file='@disk'", "pool='late' volume='disk'");
         virsh("pool-define-as late dir --target @late", "pool-autostart late", "define " + xml("", disk));
