@@ -29,6 +29,26 @@ class HostNeedsTest {
     }
 
     @Test
+    void shouldCallOnlyAPlainPciDeviceUnmovable() throws IOException {
+        write("bus/pci/drivers/vfio-pci/0000:03:00.1", "");
+        String source = "<source><address bus='0x03' slot='0x00' function='0x1'/></source>";
+        Optional<String> named = Optional.of("the PCI device 0000:03:00.1");
+
+        assertEquals(named, unmovable("<hostdev type='pci'>" + source + "</hostdev>"));
+        assertEquals(named, unmovable("<interface type='hostdev'>" + source + "</interface>"));
+        assertEquals(Optional.empty(), unmovable("<interface type='hostdev'><teaming/>" + source + "</interface>"));
+        assertEquals(Optional.empty(), unmovable("<hostdev type='usb'>" + source + "</hostdev>"));
+        assertEquals(
+                Optional.empty(),
+                unmovable("<hostdev type='pci'>" + source.replace("0x03", "0x04") + "</hostdev>"),
+                "another driver may be able to migrate it");
+    }
+
+    private Optional<String> unmovable(String device) throws IOException {
+        return HostDevices.unmovable(domain("<devices>" + device + "</devices>"), root);
+    }
+
+    @Test
     void shouldLookForEveryPathOfTheHostAndNoOther() throws IOException {
         Xml domain = domain("""
         <description>/absent/text</description><resource><partition>/machine</partition></resource>
