@@ -136,9 +136,14 @@ class PoolUpdateIT {
         shell.done("touch gamma.up");
         assertHas(said, "No route to gamma", "No host was touched.", "cannot be reached as root: gamma.");
 
+        order("vm set pinned maintenance=migrate");
+        said = fails(UPDATE + REBOOTS + NOTED);
+        order("vm set pinned maintenance=stop");
+        assertHas(said, "No host was touched.", "pinned");
+
         assertHas(fails(UPDATE + NOTED), "--reboot-by");
         assertHas(fails(UPDATE + REBOOTS + NOTED + "delta"), "There is no host 'delta'");
-        assertHas(succeeds(UPDATE + REBOOTS + NOTED + "--dry-run"), "The update can begin.");
+        assertHas(succeeds(UPDATE + REBOOTS + NOTED + "--dry-run"), "web", "pinned", "The update can begin.");
         assertDone();
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,20 +43,26 @@ class PatchNightIT extends OperatorStory {
         return List.of("h1", "h2", "h3");
     }
 
-    @Test
-    @Timeout(900)
-    void shouldEndAsItBegan() throws Exception {
-        Path key = placeTheVms();
-        int countOfPaused = WitnessGuest.lines(log("paused")).size();
+    @BeforeAll
+    void acceptLogins() throws Exception {
         Files.writeString(directory.resolve("reach"), REACH);
         Files.writeString(directory.resolve("server"), SERVER);
         for (String host : hosts()) {
             serve(host);
         }
+        order("ha return-vms yes");
+    }
+
+    @Test
+    @Timeout(900)
+    void shouldEndAsItBegan() throws Exception {
+        Path key = placeTheVms();
+        int countOfPaused = WitnessGuest.lines(log("paused")).size();
 
         begin(UPDATE);
         rebootUntil(() -> said().contains("h2 (1 of 3): maintenance")
                 && !pair.type("h2", "virsh list --name").contains("paused"));
+        assertHas(said().split("h2 \\(1 of 3", 2)[0], "backup");
         assertHas(pair.type("h2", "virsh domjobinfo db"), "Backup");
         pair.type("h2", "virsh domjobabort db");
         rebootUntil(() -> said().contains("To resume: "));
@@ -85,7 +92,6 @@ class PatchNightIT extends OperatorStory {
 
     /** Returns a file among the TPM's state. */
     private Path placeTheVms() throws Exception {
-        pair.type("h1", "liveset ha return-vms yes");
         protect("pinned");
         order("vm set pinned hosts=h1 maintenance=stop shutdown-timeout=1s");
         for (String vm : List.of("db", "paused")) {
@@ -103,6 +109,10 @@ class PatchNightIT extends OperatorStory {
                 directory.resolve("backup.xml"),
                 "<domainbackup mode='pull'><server transport='unix' socket='/run/backup.sock'/></domainbackup>");
         pair.type("h2", "virsh suspend paused && virsh backup-begin db backup.xml");
+        await("the plan has the TPM and the backup", () -> {
+            String plan = pair.attempt("h1", UPDATE.replace("sh reach {host}", "true") + " --dry-run");
+            return plan.contains("No host was touched. ") && plan.contains("TPM") && plan.contains("backup");
+        });
         follow("h3", doctor("h3", "cannot migrate"));
         assertEquals("", doctor("h3", "cannot migrate"));
         return key;
@@ -157,6 +167,32 @@ class PatchNightIT extends OperatorStory {
         } finally {
             System.out.println(said());
         }
+    }
+
+    @Test
+    void shouldStopAtAHostThatTakesNoVmBack() throws Exception {
+        define("h3", "web", "");
+        pair.type("h3", "liveset vm protect web");
+        start("web", "h3");
+        Files.writeString(
+                directory.resolve("broken"),
+                "#!/bin/sh\n[ $2 != migrate ] || { echo the update broke this >&2; exit 1; }\n");
+
+        String said = pair.attempt(
+                "h1",
+                "liveset pool update --reach 'sh reach {host}' --no-reboot h3 h2"
+                        + " --run 'install broken /etc/libvirt/hooks/qemu.d'");
+
+        System.out.println(said);
+        String end = said.substring(said.lastIndexOf("h3 is online"));
+        assertHas(end, "the update broke this");
+        assertHas(end, "Stopped at h3, which is updated");
+        assertFalse(said.contains("h2 (2 of 2)"), said);
+
+        pair.type("h3", "rm /etc/libvirt/hooks/qemu.d/broken");
+        pair.type("h1", said.split("To resume: ", 2)[1].split(" && ", 2)[0].replace(" --config h1.conf", ""));
+        assertHas(pair.type("h3", "virsh list --name"), "web");
+        stop("web");
     }
 
     @Test
