@@ -236,7 +236,7 @@ def liveset(part, jar):
     flags = [flag for flag in flags if not flag.startswith("-XX:SharedArchiveFile")]
     shutil.copytree(shared / "originals", shared / part)
     pool = (f"pool = Idle\ngeneration = 5d1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b7{PARTS.index(part)}\ntimings = balanced\n"
-            f"statefile = {shared}/{part}.statefile\nvms = {options.vms + 16}\n"
+            f"statefile = {shared}/{part}.statefile\nvms = {2 * options.vms + 16}\n"
             + "".join(f"host.{it.name} = {it.id} 127.0.0.{n + 1}:21694\n" for n, it in enumerate(machines)))
     (options.inside / "pool.conf").write_text(pool)
 
