@@ -228,6 +228,20 @@ def count_calls(daemons):
     return figures
 
 
+def slowest_mirror(part):
+    """Edits five idle guests in a way for which the daemon gets no event, and returns the longest wait for the file."""
+    waits = []
+    for number in numbers[:5]:
+        alpha.virsh(f"desc vm{number} --config edited-for-{part}")
+        begun = time.monotonic()
+        while f"edited-for-{part}" not in (shared / part / f"{vm_id(number)}.xml").read_text():
+            if time.monotonic() - begun > 60:
+                sys.exit("An edit was not mirrored.")
+            time.sleep(0.01)
+        waits.append(time.monotonic() - begun)
+    return max(waits)
+
+
 def liveset(part, jar):
     """Runs a new pool with the JVM options of the jar's own unit, and has it adopt the guests."""
     with zipfile.ZipFile(jar) as archive:
@@ -271,6 +285,8 @@ def liveset(part, jar):
                "threads": status(pids[0], "Threads"), "resident": status(pids[0], "VmRSS") / 1024}
     if options.count:
         figures.update(count_calls({"host": pids[0], "empty host": pids[1]}))
+    if options.driver == "qemu":
+        figures["mirror"] = slowest_mirror(part)
     listed = ask("vm", "list")
     if len(re.findall(r"\brunning\b.*\balpha\b", listed)) != options.vms or alpha.guests() != options.vms:
         sys.exit(f"The pool does not run all guests on alpha:\n{listed}")
@@ -283,7 +299,7 @@ def report(results):
     rows = [("cpu", "CPU seconds, with libvirtd", 2), ("daemon", "Of that, the daemon", 2),
             ("empty cpu", "CPU seconds of a host without guests", 2), ("libvirt", "Calls to libvirt", 0),
             ("host share", "System calls on the share", 0), ("empty host share", "The same without guests", 0),
-            ("threads", "Threads", 0), ("resident", "Resident, MiB", 0)]
+            ("threads", "Threads", 0), ("resident", "Resident, MiB", 0), ("mirror", "Seconds to mirror an edit", 2)]
     print(f"\n| {options.vms} VMs on {options.driver}, per minute | " + " | ".join(results) + " |")
     print("|---" * (len(results) + 1) + "|")
     for key, title, digits in rows:

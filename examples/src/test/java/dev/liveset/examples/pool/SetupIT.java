@@ -191,6 +191,10 @@ class SetupIT extends CreatedPoolTest {
         assertTrue(report.contains("PROBLEM  No watchdog is configured"), report);
         assertTrue(report.contains("ok       This host reaches libvirt on alpha"), report);
         assertTrue(report.contains("alpha\n  UNKNOWN  This host could not be checked from here"), report);
+        Path slowShell = Files.writeString(directory.resolve("slow-shell"), "sleep 4; echo late but sound");
+        assertSays("late but sound", run(1, "beta", "doctor", "--reach", "sh " + slowShell));
+        assertSays("Still checking", tool.err.toString());
+        assertFalse(tool.out.toString().contains("Still checking"));
 
         run(0, "alpha", "host", "add", "gamma", freeAddress("127.0.0.43"), "--id", NEW_ID);
         String named = run(0, "beta", "pool", "token", "--for", "gamma");

@@ -232,6 +232,21 @@ class IdleGuestsIT {
     }
 
     @Test
+    void shouldTellTheHookTheDisksOfAVmThatIsAddedAgainWithoutWaitingForItsTurn() throws Exception {
+        VmRecord vm = VMS.get(10);
+        Path disks = pair.root("h2").resolve("var/lib/libvirt/liveset-disks/" + vm.vm());
+        pair.host("h2").inspect(vm);
+        pair.pool.remove(vm.vm());
+        await(() -> Files.notExists(disks));
+        pair.pool.add(vm.vm());
+        await(() -> Files.readString(disks.getParent().resolveSibling("liveset-vms"))
+                .contains(vm.vm().toString()));
+
+        pair.host("h2").inspect(vm);
+        assertTrue(Files.readString(disks).contains(file(vm.name())));
+    }
+
+    @Test
     @Tag("release")
     void shouldPollEveryGuestWhileEventsAreLostAndRestAgainAfterwards() throws Exception {
         ProcessHandle libvirtd = pair.libvirtd(HOST);
