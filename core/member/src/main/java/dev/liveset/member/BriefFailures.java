@@ -59,11 +59,7 @@ final class BriefFailures {
 
     /** A host that lost its power with a pool that was turned off has no cause, and needs no alert. */
     private static Optional<Problem> problem(HostView host, JournalEntry failure, PoolView view) {
-        // Without a watchdog, a planned restart of the process also begins a new incarnation.
-        boolean cannotResume =
-                !view.haEnabled() || host.isLive() && !host.armed().orElse(true);
         return failure.constant(Field.CAUSE, VerdictCode.values())
-                .filter(cause -> cause != VerdictCode.HOST_RESTARTED || !cannotResume)
                 .map(cause -> new HostFailure(host.name(), cause, failure.millis(), ""))
                 .map(known -> Problem.of(
                                 Code.HOST_FAILED,

@@ -148,12 +148,9 @@ final class PlannedWork {
                 0, seen.nowMillis() - problem.since().map(Instant::toEpochMilli).orElse(seen.nowMillis()));
     }
 
-    /** A master steps down when it leaves, and when a change of the pool replaces every host's agent. */
+    /** While every host works, a master has stepped down itself: to leave, for an upgrade, or for a change of the pool. */
     private boolean explainsElection() {
-        boolean isChanging = picture.pool().edition().isUnderWay()
-                || seen.nowMillis() - seen.millis(Observations.Change.AGENT) < LONGEST_ELECTION_MILLIS;
-        return (isChanging || !away.isEmpty())
-                && view.hasStatefileAccess()
+        return view.hasStatefileAccess()
                 && view.hosts().stream()
                         .noneMatch(
                                 host -> of(host) == Presence.FAILED || host.state() == HostView.State.NOT_RESPONDING);
