@@ -80,7 +80,7 @@ final class Conditions {
         pool(Conditions::hasSharedHost, VM_MISPLACED);
 
         // No episode causes these, so each of them is false.
-        pool(moment -> false, POOL_INVALID, RACK_NOT_TOLERATED, NO_RACKS, APPLICATION);
+        pool(moment -> false, POOL_INVALID, RACK_NOT_TOLERATED, NO_RACKS, APPLICATION, HA_NEVER_ON);
         pool(moment -> false, HOST_DEGRADED, HOST_CANNOT_DRAIN, HOST_HYPERVISOR_SILENT, HOST_MANAGEMENT_UNHEALTHY);
         pool(moment -> false, OWN_HYPERVISOR_SILENT, OWN_MANAGEMENT_UNHEALTHY, HYPERVISOR_WARNING);
         pool(moment -> false, STORAGE_WARNING, STATEFILE_RESTORED, STATE_DIRECTORY_FULL, NETWORK_DOWN, PACKETS_LOST);
