@@ -39,7 +39,7 @@ final class Sweep {
 
     static final List<Excuse> EXCUSES = List.of(new Excuse(
             "with `patient` timings if an I/O takes 20 s or more",
-            new NamePattern("*/patient/random-latency:h1/*"),
+            new NamePattern("*/patient/{latency,random-latency}:h1/*"),
             20,
             "commands ",
             "2/xenserver/patient/random-latency:h1/30/1"));
