@@ -41,6 +41,7 @@ import java.util.TreeMap;
  */
 final class MaintenanceForecast {
     private static final int NOWHERE = PlannerVm.NO_HOST;
+    private static final int REASON_BYTES = 400;
 
     private final PoolView view;
     private final PoolPicture picture;
@@ -130,6 +131,17 @@ final class MaintenanceForecast {
     /** Returns where the VMs go that must leave the hosts that are being emptied now. */
     FailoverPlan presentDrain() {
         return drain(takenOut & picture.status().liveset()).plan(planner);
+    }
+
+    /** Returns a space and a sentence for each of the first VMs, for which no other host was found. */
+    String whyNoPlace(int host, List<VmRecord> vms) {
+        FailoverPlan plan = drain(HostSet.of(host)).plan(planner);
+        List<Holdup> all = vms.stream()
+                .flatMap(record -> view.vm(record.vm().uuid()).stream())
+                .map(vm -> new Holdup(
+                        vm.name(), destinations().whyNoPlace(evacuee(vm, host), vm.index(), plan), List.of()))
+                .toList();
+        return Holdup.reasons(all, REASON_BYTES);
     }
 
     Destinations destinations() {

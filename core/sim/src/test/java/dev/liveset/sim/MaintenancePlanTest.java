@@ -92,6 +92,7 @@ class MaintenancePlanTest {
         assertSays(verdict.sentence(), "pinned: it is allowed on no other host", "h1 lacks 6144 MiB");
         assertEquals(Reason.NO_ROOM, verdict.reason());
         assertEquals(verdict, pool.await(operations().beginMaintenance(host("h2"))));
+        assertSays(pool.await(operations().evacuate(host("h2"))).sentence(), "no other host.", "h1 lacks 6144 MiB");
     }
 
     @Test

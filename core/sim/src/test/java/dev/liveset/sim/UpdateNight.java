@@ -258,6 +258,13 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
         damaged = -1;
         kit.run(NOTICED);
+        if (back.sentence().contains("then start it")) {
+            judge.layout().entrySet().stream()
+                    .filter(vm ->
+                            vm.getValue() == NightPool.DOWN && !vm.getKey().isProtected())
+                    .forEach(vm ->
+                            await(operationsBeside(host).start(vm.getKey().id()).written()));
+        }
         CommandResult repaired = bringBack(host);
         judge.require(repaired.status() == Status.DONE, "not back after the repair: " + repaired);
     }
@@ -276,7 +283,10 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
     private CommandResult bringBack(int host) {
         await(operationsBeside(host).endMaintenance(idOf(host))).orThrow();
-        return await(operationsBeside(host).awaitReturn(idOf(host)));
+        // A host without a hypervisor does not join, so only that host can know why.
+        boolean asksItself = host == damaged && damage == Damage.LISTINGS;
+        return await((asksItself ? kit.hosts().get(host).member().operations() : operationsBeside(host))
+                .awaitReturn(idOf(host)));
     }
 
     private CommandResult await(CompletableFuture<CommandResult> step) {

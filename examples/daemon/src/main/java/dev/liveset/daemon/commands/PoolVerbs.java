@@ -151,7 +151,8 @@ final class PoolVerbs {
     static Reply progress(Call call) {
         PoolView view = call.view();
         if (!view.isOnline()) {
-            return call.done("this host is " + StatusFormatter.word(call.member.state()));
+            return call.done("this host is " + StatusFormatter.word(call.member.state())
+                    + call.member.problem().map(why -> ". " + why).orElse(""));
         }
         List<String> parts = new ArrayList<>();
         if (call.member.config().edition().isUnderWay()) {
