@@ -4,6 +4,7 @@ import static dev.liveset.member.Problem.Code.*;
 
 import dev.liveset.member.Problem;
 import dev.liveset.sim.years.Moment.Absence;
+import dev.liveset.sim.years.Moment.Defect;
 import dev.liveset.sim.years.Moment.Fact;
 import dev.liveset.sim.years.Moment.Harm;
 import dev.liveset.sim.years.Moment.Wish;
@@ -24,18 +25,25 @@ final class Conditions {
             Set.of(POOL_LOST_STATEFILE, POOL_LOST_NETWORK, HOST_FAILED, HOST_OVERDUE, HOST_SUSPENDED, VM_DISK_LOCKED);
 
     static {
-        pool(moment -> moment.has(Fact.STORAGE_DOWN), POOL_LOST_STATEFILE, HOST_LOST_STATEFILE);
-        pool(moment -> moment.has(Fact.STORAGE_DOWN), STORAGE_FAILING, STORAGE_SLOW, STATEFILE_SLOW);
+        pool(moment -> moment.has(Fact.STORAGE_DOWN), POOL_LOST_STATEFILE);
+        pool(moment -> moment.has(Fact.STORAGE_DOWN) || moment.has(Defect.STORAGE_PATH), STORAGE_FAILING);
+        add(
+                (problem, past) -> past.ever(Fact.STORAGE_DOWN)
+                        || past.host(problem.host(), host -> host.defect() == Defect.STORAGE_PATH),
+                HOST_LOST_STATEFILE,
+                STORAGE_SLOW,
+                STATEFILE_SLOW);
         pool(moment -> moment.has(Fact.NETWORK_DOWN), POOL_LOST_NETWORK);
         pool(moment -> moment.has(Fact.POOL_OFF), POOL_OFF);
         pool(moment -> moment.has(Fact.CHANGING), POOL_CHANGING);
         pool(moment -> moment.has(Fact.BLACKOUT), POOL_WAS_DOWN);
-        pool(moment -> moment.anyHost(host -> !host.isOnline()), OUTAGE_NOT_TOLERATED);
+        pool(moment -> moment.anyHost(host -> !host.isOnline() || host.hasFailed()), OUTAGE_NOT_TOLERATED);
         pool(moment -> !moment.toleratesAFailure(protectingHosts(moment)), OVERCOMMITTED);
         pool(moment -> moment.anyHost(host -> !host.isOnline()) || moment.has(Fact.CHANGING), OBSERVER_OFFLINE);
         add((problem, past) -> hasLackedAMaster(past), NO_MASTER);
 
         host(Moment.Host::hasFailed, HOST_FAILED);
+        host(host -> host.defect() == Defect.HYPERVISOR, HOST_HYPERVISOR_SILENT, OWN_HYPERVISOR_SILENT);
         host(host -> host.absence() == Absence.NEW, HOST_NEW);
         host(host -> host.absence() == Absence.NEW && host.absentQuarters() > 0, HOST_NEVER_JOINED);
         host(host -> host.absentQuarters() >= Moment.HOUR, HOST_OVERDUE);
@@ -46,7 +54,7 @@ final class Conditions {
                 (problem, past) -> past.ever(Fact.HA_OFF) && past.host(problem.host(), Moment.Host::hasFailed),
                 HOST_NOT_FENCED);
         add(
-                (problem, past) -> past.ever(Moment::hasOutage) || past.host(problem.host(), host -> !host.isOnline()),
+                (problem, past) -> past.ever(Moment::hasOutage) || past.host(problem.host(), host -> !host.isOnline() || host.hasFailed()),
                 HOST_NOT_RESPONDING);
         add(
                 (problem, past) -> past.ever(Fact.NETWORK_DOWN) || past.host(problem.host(), Moment.Host::hasFailed),
@@ -81,8 +89,8 @@ final class Conditions {
 
         // No episode causes these, so each of them is false.
         pool(moment -> false, POOL_INVALID, RACK_NOT_TOLERATED, NO_RACKS, APPLICATION, HA_NEVER_ON);
-        pool(moment -> false, HOST_DEGRADED, HOST_CANNOT_DRAIN, HOST_HYPERVISOR_SILENT, HOST_MANAGEMENT_UNHEALTHY);
-        pool(moment -> false, OWN_HYPERVISOR_SILENT, OWN_MANAGEMENT_UNHEALTHY, HYPERVISOR_WARNING);
+        pool(moment -> false, HOST_DEGRADED, HOST_CANNOT_DRAIN, HOST_MANAGEMENT_UNHEALTHY);
+        pool(moment -> false, OWN_MANAGEMENT_UNHEALTHY, HYPERVISOR_WARNING);
         pool(moment -> false, STORAGE_WARNING, STATEFILE_RESTORED, STATE_DIRECTORY_FULL, NETWORK_DOWN, PACKETS_LOST);
         pool(moment -> false, VM_ANTI_AFFINITY, VM_HUNG, VM_KEEPS_ENDING, VM_ENDED_OFTEN, VM_DISK_LOST, VM_DISK_FULL);
         pool(moment -> false, VM_GONE, VM_UNFIT_HOSTS, VM_CANNOT_RESTART, VM_UNMANAGED, VM_PAUSED, VM_RAN_TWICE);
@@ -108,7 +116,7 @@ final class Conditions {
     /** The hosts to which the pool may give a protected VM. */
     static List<String> protectingHosts(Moment moment) {
         return moment.hosts().stream()
-                .filter(host -> host.takesVms() && host.isArmed())
+                .filter(host -> host.takesVms() && host.isArmed() && host.defect() == Defect.NONE)
                 .map(Moment.Host::name)
                 .toList();
     }
@@ -127,7 +135,7 @@ final class Conditions {
     /** After a guest's end or a failed migration, its host knows nothing until the next listing. */
     private static boolean mayBeInDoubt(Moment.Vm vm, Moment moment) {
         return moment.hasOutage()
-                || moment.anyHost(host -> !host.isOnline())
+                || moment.anyHost(host -> !host.isOnline() || host.defect() == Defect.HYPERVISOR)
                 || vm.harm() != Harm.NONE
                 || vm.guest().kind() == Guest.Kind.DEVICE
                         && !moment.hostsThatTakeVms().contains(vm.host());

@@ -4,6 +4,7 @@ import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
+import dev.liveset.sim.years.Moment.Defect;
 import dev.liveset.sim.years.Moment.Fact;
 import dev.liveset.sim.years.Moment.Harm;
 import dev.liveset.sim.years.Moment.Wish;
@@ -88,8 +89,8 @@ record Faults(TestPool kit, Site site, Judge judge, Operator operator, Set<Guest
         });
     }
 
-    private void lose(TestHost host) {
-        site.fail(host);
+    private void lose(TestHost host, Defect defect) {
+        site.fail(host, defect);
         judge.expectEvent(JournalEvent.Type.HOST_FAILED, host.id());
         for (Guest guest : site.guestsOn(host)) {
             judge.allowBoot(guest);
@@ -103,23 +104,75 @@ record Faults(TestPool kit, Site site, Judge judge, Operator operator, Set<Guest
             return;
         }
         TestHost host = operator.any(site.presentHosts());
-        lose(host);
-        judge.expectPage(
-                "a host's failure",
-                site.removal().plus(TO_RAISE),
-                alert -> alert.alertName().equals("HA_HOST_FAILED")
-                        && alert.host().equals(Optional.of(host.id())));
+        lose(host, Defect.POWER);
+        expectFailurePage(host, Duration.ZERO);
         kit.play("lose-host " + host.name());
         operator.pass(operator.oneIn(3) ? 1 : operator.between(60, 300));
         operator.powerOn(host);
         operator.awaitOnline(host);
     }
 
+    private void expectFailurePage(TestHost host, Duration untilItDies) {
+        judge.expectPage(
+                "a host's failure",
+                untilItDies.plus(site.removal()).plus(TO_RAISE),
+                alert -> alert.alertName().equals("HA_HOST_FAILED")
+                        && alert.host().equals(Optional.of(host.id())));
+    }
+
+    /** A host loses its network or its storage, and fences itself. Two hosts cannot always tell which is at fault. */
+    void hostCutOff() {
+        if (site.presentHosts().size() < 3) {
+            return;
+        }
+        TestHost host = operator.any(site.presentHosts());
+        boolean isCable = operator.oneIn(2);
+        Duration grace = site.timeout().multipliedBy(2);
+        lose(host, isCable ? Defect.CABLE : Defect.STORAGE_PATH);
+        judge.allowFence(host);
+        expectFailurePage(host, grace);
+        long seconds = grace.toSeconds() + operator.between(60, 200);
+        kit.play((isCable ? "cut-network " : "fail-storage ") + host.name() + " for " + seconds);
+        operator.pass(seconds);
+        operator.awaitOnline(host);
+    }
+
+    /** A host dies while HA is off, so the operator confirms that before turning HA on. */
+    void deathWithoutHa() {
+        if (site.presentHosts().size() < 2) {
+            return;
+        }
+        TestHost host = operator.any(site.presentHosts());
+        operator.turnHaOff();
+        operator.pass(operator.between(10, 30));
+        lose(host, Defect.POWER);
+        expectFailurePage(host, Duration.ZERO);
+        kit.play("lose-host " + host.name());
+        operator.pass(site.removal().plus(TO_RAISE).toSeconds());
+        operator.must("confirm-dead", operator.operations().confirmOff(host.id()));
+        operator.powerOn(host);
+        operator.awaitOnline(host);
+        operator.turnHaOn();
+    }
+
+    void hypervisorHang() {
+        TestHost host = operator.any(site.presentHosts());
+        int seconds = operator.between(90, 150);
+        site.set(host, Defect.HYPERVISOR);
+        judge.expectPage(
+                "a silent hypervisor",
+                Duration.ofSeconds(seconds),
+                alert -> alert.kind().endsWith("hypervisor") && alert.host().equals(Optional.of(host.id())));
+        kit.play("throw-listings " + host.name() + " for " + seconds);
+        operator.pass(seconds);
+        site.set(host, Defect.NONE);
+    }
+
     /** All machines lose power, and the storage may come back after them. */
     void blackout() {
         List<TestHost> present = site.presentHosts();
         site.set(Fact.BLACKOUT, true);
-        present.forEach(this::lose);
+        present.forEach(host -> lose(host, Defect.POWER));
         site.guests(Wish.RUN).forEach(judge::allowBoot);
         kit.play(site.hosts().stream().map(host -> "lose-host " + host.name()).toArray(String[]::new));
         operator.pass(operator.between(10, 600));

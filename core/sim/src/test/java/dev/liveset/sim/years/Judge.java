@@ -183,6 +183,10 @@ final class Judge {
         boots.merge(guest, 1, Integer::sum);
     }
 
+    void allowFence(TestHost host) {
+        fences.merge(host, 1, Integer::sum);
+    }
+
     /** Call this when an episode is over, and the pool has been at rest for a while. */
     void closeEpisode() {
         dues.forEach(due -> require(false, due.kind, due.topic, "there was none in time"));
@@ -193,7 +197,7 @@ final class Judge {
             return real;
         });
         for (TestHost host : kit.hosts()) {
-            require(host.fences() == fences.getOrDefault(host, 0), Kind.NEEDLESS_RESET, "of a host", host);
+            require(host.fences() <= fences.getOrDefault(host, 0), Kind.NEEDLESS_RESET, "of a host", host);
             fences.put(host, host.fences());
         }
     }

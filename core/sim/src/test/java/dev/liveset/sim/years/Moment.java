@@ -44,6 +44,16 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
         REMOVED
     }
 
+    /** What is wrong with a host. One that has failed counts so until it is online again. */
+    enum Defect {
+        NONE,
+        POWER,
+        CABLE,
+        STORAGE_PATH,
+        /** Its hypervisor does not list the VMs, which keep running. */
+        HYPERVISOR
+    }
+
     /** What the operator has last ordered for a VM. */
     enum Wish {
         RUN,
@@ -56,15 +66,12 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
     enum Harm {
         NONE,
         CRASHED,
-        /** Its host has lost power. */
+        /** Its host has failed. */
         LOST,
         DISK_LOCKED
     }
 
-    /**
-     * @param absentQuarters for how many quarters of an hour the absence has lasted
-     * @param hasFailed true from an unplanned loss of power until the host is online again
-     */
+    /** @param absentQuarters for how many quarters of an hour the absence has lasted */
     record Host(
             UUID id,
             String name,
@@ -74,7 +81,11 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
             boolean isMaster,
             Absence absence,
             int absentQuarters,
-            boolean hasFailed) {
+            Defect defect) {
+        boolean hasFailed() {
+            return defect != Defect.NONE && defect != Defect.HYPERVISOR;
+        }
+
         boolean takesVms() {
             return isOnline && absence == Absence.NONE;
         }
@@ -101,6 +112,10 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
 
     boolean anyHost(Predicate<Host> condition) {
         return hosts.stream().filter(host -> host.absence != Absence.REMOVED).anyMatch(condition);
+    }
+
+    boolean has(Defect defect) {
+        return anyHost(host -> host.defect == defect);
     }
 
     Optional<Host> host(UUID id) {

@@ -15,6 +15,10 @@ record Past(List<Moment> moments) {
         return ever(moment -> moment.has(fact));
     }
 
+    boolean ever(Moment.Defect defect) {
+        return ever(moment -> moment.has(defect));
+    }
+
     boolean anyHost(Predicate<Moment.Host> condition) {
         return ever(moment -> moment.anyHost(condition));
     }
@@ -27,8 +31,8 @@ record Past(List<Moment> moments) {
         return ever(moment -> id.flatMap(moment::vm).filter(condition).isPresent());
     }
 
-    /** Whether a host, the storage, the network or the power was down without an order. */
+    /** Whether a host, a hypervisor, the storage, the network or the power was down without an order. */
     boolean hasFault() {
-        return ever(Moment::hasOutage) || anyHost(Moment.Host::hasFailed);
+        return ever(Moment::hasOutage) || anyHost(host -> host.defect() != Moment.Defect.NONE);
     }
 }

@@ -1,6 +1,7 @@
 package dev.liveset.sim.years;
 
 import dev.liveset.fencing.VerdictCode;
+import dev.liveset.sim.years.Moment.Defect;
 import dev.liveset.sim.years.Moment.Fact;
 import dev.liveset.sim.years.Moment.Harm;
 import java.util.List;
@@ -22,8 +23,9 @@ final class Reasons {
             new Phrase("a missing watchdog", "Set up a (hardware )?watchdog", past -> false),
             new Phrase("a restored statefile", "was restored|restored snapshot|outdated data", past -> false),
             new Phrase("another tool", "[Aa]nother tool|outside the pool's control", past -> false),
-            new Phrase("a hung hypervisor", "hypervisor on \\w+ is hung|hypervisor does not", past -> false),
-            new Phrase("a fence", "was fenced", past -> false),
+            new Phrase("a hung hypervisor", "hypervisor on \\w+ is hung|hypervisor does not", past -> past.ever(Defect.HYPERVISOR)),
+            new Phrase("a fence", "was fenced", past -> past.ever(Defect.CABLE) || past.ever(Defect.STORAGE_PATH)),
+            new Phrase("one host's storage", "It still works on", past -> past.ever(Defect.STORAGE_PATH)),
             new Phrase("a key", "\\bkeys?\\b", past -> past.ever(Fact.KEY_CHANGING)),
             new Phrase("a dead host's locks", "host's locks", past -> past.anyHost(Moment.Host::hasFailed)),
             new Phrase("a host's failure", "when that host failed|after \\w+ failed", Past::hasFault),
@@ -43,17 +45,17 @@ final class Reasons {
                 .findFirst();
     }
 
-    /** Whether this can be why the host has dropped out. No episode justifies a fence. */
+    /** Whether this can be why the host has dropped out. */
     static boolean hold(VerdictCode cause, Optional<UUID> host, Past past) {
         return switch (cause) {
             case HOST_REMOVED, HOST_RESTARTED, NO_LAST_WORDS -> past.host(host, Moment.Host::hasFailed);
             case LEFT -> past.host(host, one -> one.absence() != Moment.Absence.NONE);
             case START_REFUSED -> past.host(host, one -> one.isUp() && !one.isOnline());
-            case STATEFILE_LOST,
-                    NETWORK_LOST,
-                    BOTH_LOST,
+            case STATEFILE_LOST -> past.host(host, one -> one.defect() == Defect.STORAGE_PATH);
+            case NETWORK_LOST -> past.host(host, one -> one.defect() == Defect.CABLE);
+            case FENCE_REQUESTED, EVICTED -> past.host(host, one -> one.hasFailed() && one.isUp());
+            case BOTH_LOST,
                     RULE2_BROKEN,
-                    FENCE_REQUESTED,
                     FAULT_HANDLING_STUCK,
                     WATCHDOG_STARVED,
                     TIME_JUMPED,
@@ -62,7 +64,6 @@ final class Reasons {
                     OPERATOR,
                     AGENT_FAILED,
                     HOST_POWERED_OFF,
-                    EVICTED,
                     STARTED,
                     MASTER_CHANGED,
                     VM_RESTARTED -> false;

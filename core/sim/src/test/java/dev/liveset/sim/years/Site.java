@@ -4,6 +4,7 @@ import dev.liveset.member.Member;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Moment.Absence;
+import dev.liveset.sim.years.Moment.Defect;
 import dev.liveset.sim.years.Moment.Fact;
 import dev.liveset.sim.years.Moment.Harm;
 import dev.liveset.sim.years.Moment.Wish;
@@ -30,12 +31,13 @@ final class Site {
 
     private record Out(Absence why, Instant since) {}
 
+    private record Failure(Defect defect, int boot) {}
+
     private final TestPool kit;
     private final NavigableMap<Instant, Moment> history = new TreeMap<>();
     private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
     private final Map<TestHost, Out> absences = new HashMap<>();
-    /** The failed hosts, with the boot in which each has failed. */
-    private final Map<TestHost, Integer> failed = new HashMap<>();
+    private final Map<TestHost, Failure> failed = new HashMap<>();
 
     private final Map<Guest, Wish> wishes = new LinkedHashMap<>();
     private final Map<Guest, Harm> harms = new HashMap<>();
@@ -73,10 +75,16 @@ final class Site {
         return absences.containsKey(host) ? absences.get(host).why : Absence.NONE;
     }
 
-    /** Call this just before the host loses its power. */
-    void fail(TestHost host) {
+    /** A defect ends by itself when the host is online after a boot. */
+    void set(TestHost host, Defect defect) {
         now();
-        failed.put(host, host.boots());
+        failed.put(host, new Failure(defect, host.boots()));
+        now();
+    }
+
+    /** Call this just before a defect that takes the host down. */
+    void fail(TestHost host, Defect defect) {
+        set(host, defect);
         guestsOn(host).forEach(guest -> harms.put(guest, Harm.LOST));
         now();
     }
@@ -138,7 +146,7 @@ final class Site {
 
     /** Looks at the world, and records what has changed. */
     Moment now() {
-        failed.entrySet().removeIf(entry -> entry.getKey().boots() > entry.getValue() && isOnline(entry.getKey()));
+        failed.entrySet().removeIf(entry -> entry.getKey().boots() > entry.getValue().boot && isOnline(entry.getKey()));
         Map<UUID, String> places = new HashMap<>();
         List<Moment.Host> hosts = new ArrayList<>();
         for (TestHost host : kit.hosts()) {
@@ -172,7 +180,7 @@ final class Site {
                 member != null && member.master().equals(Optional.of(host.id())),
                 absence,
                 (int) Math.min(minutes / 15, Moment.HOUR),
-                failed.containsKey(host));
+                failed.containsKey(host) ? failed.get(host).defect : Defect.NONE);
     }
 
     /** Returns how long the hosts wait before they call another one silent. */

@@ -89,6 +89,9 @@ final class Year {
                 new Episode("a guest's crash", true, 3, faults::guestCrash),
                 new Episode("a locked disk", true, 0, faults::lockedDisk),
                 new Episode("a host's death", true, 3, faults::hostDeath),
+                new Episode("a host that is cut off", true, 1, faults::hostCutOff),
+                new Episode("a death without HA", true, 0, faults::deathWithoutHa),
+                new Episode("a silent hypervisor", true, 0, faults::hypervisorHang),
                 new Episode("a blackout", true, 1, faults::blackout));
     }
 
@@ -133,7 +136,7 @@ final class Year {
     }
 
     private void setUp() {
-        // The judge allows no reset at all, and names the episode.
+        // The judge is stricter about resets, and names the episode.
         kit.allowExtraResets()
                 .roomFor(ROOM)
                 .withKey(PoolWork.key(0))
