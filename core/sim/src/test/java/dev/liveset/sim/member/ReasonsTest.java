@@ -14,6 +14,8 @@ import dev.liveset.sim.TestHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -260,6 +262,22 @@ class ReasonsTest extends ShippedPool {
         pool.play("power-off h3 for 30");
         pass(90);
         assertEquals(List.of("h3"), crashes());
+    }
+
+    @Test
+    void shouldBlameTheHostThatIsCutOffOnBothSidesOfItsCable() {
+        begin(3);
+        pool.play("cut-network h3 for 9");
+        Set<String> blamed = new TreeSet<>();
+        for (int look = 0; look < 40; look++) {
+            pool.run(Duration.ofMillis(200));
+            for (TestHost host : pool.hosts()) {
+                host.member().view().join().problems().stream()
+                        .filter(problem -> problem.code() == Code.HOST_NOT_RESPONDING)
+                        .forEach(problem -> blamed.add(host + " blames " + problem.subject()));
+            }
+        }
+        assertEquals(Set.of("h1 blames h3", "h2 blames h3", "h3 blames h3"), blamed);
     }
 
     @Test
