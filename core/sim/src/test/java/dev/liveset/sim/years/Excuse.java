@@ -9,14 +9,7 @@ import java.util.List;
  * @param causes as {@link Finding#cause} has them
  */
 record Excuse(String name, String episode, List<String> causes) {
-    static final List<Excuse> ALL = List.of(new Excuse(
-            "many failed starts hide a blackout",
-            "a blackout",
-            List.of(
-                    "false event VM_DOWN",
-                    "missing event HOST_FAILED",
-                    "missing event VM_LOST",
-                    "missing page a blackout")));
+    static final List<Excuse> ALL = List.of();
 
     boolean covers(Finding finding) {
         return finding.episode().startsWith(episode) && causes.contains(finding.cause());
