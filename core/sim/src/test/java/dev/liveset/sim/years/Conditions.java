@@ -54,7 +54,8 @@ final class Conditions {
                 (problem, past) -> past.ever(Fact.HA_OFF) && past.host(problem.host(), Moment.Host::hasFailed),
                 HOST_NOT_FENCED);
         add(
-                (problem, past) -> past.ever(Moment::hasOutage) || past.host(problem.host(), host -> !host.isOnline() || host.hasFailed()),
+                (problem, past) -> past.ever(Moment::hasOutage)
+                        || past.host(problem.host(), host -> !host.isOnline() || host.hasFailed()),
                 HOST_NOT_RESPONDING);
         add(
                 (problem, past) -> past.ever(Fact.NETWORK_DOWN) || past.host(problem.host(), Moment.Host::hasFailed),

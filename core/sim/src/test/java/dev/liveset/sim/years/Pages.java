@@ -16,7 +16,9 @@ final class Pages {
                     || past.ever(Moment::hasOutage)
                     || waitsForALongReboot(alert, past);
         } else if (alert.code() == Problem.Code.OVERCOMMITTED) {
-            return past.ever(Fact.TARGET_CHOSEN) || past.anyHost(host -> host.defect() != Moment.Defect.NONE) || isTooFull(past);
+            return past.ever(Fact.TARGET_CHOSEN)
+                    || past.anyHost(host -> host.defect() != Moment.Defect.NONE)
+                    || isTooFull(past);
         }
         return past.hasFault();
     }

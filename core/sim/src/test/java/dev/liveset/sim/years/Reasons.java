@@ -23,7 +23,10 @@ final class Reasons {
             new Phrase("a missing watchdog", "Set up a (hardware )?watchdog", past -> false),
             new Phrase("a restored statefile", "was restored|restored snapshot|outdated data", past -> false),
             new Phrase("another tool", "[Aa]nother tool|outside the pool's control", past -> false),
-            new Phrase("a hung hypervisor", "hypervisor on \\w+ is hung|hypervisor does not", past -> past.ever(Defect.HYPERVISOR)),
+            new Phrase(
+                    "a hung hypervisor",
+                    "hypervisor on \\w+ is hung|hypervisor does not",
+                    past -> past.ever(Defect.HYPERVISOR)),
             new Phrase("a fence", "was fenced", past -> past.ever(Defect.CABLE) || past.ever(Defect.STORAGE_PATH)),
             new Phrase("one host's storage", "It still works on", past -> past.ever(Defect.STORAGE_PATH)),
             new Phrase("a key", "\\bkeys?\\b", past -> past.ever(Fact.KEY_CHANGING)),
