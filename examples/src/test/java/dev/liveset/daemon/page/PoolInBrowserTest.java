@@ -85,7 +85,7 @@ class PoolInBrowserTest {
             }
             assertTrue(soonest < 1, soonest + " s");
             String alerts = browser.read(ALERTS);
-            assertTrue(alerts.contains("h3 stopped responding: "), alerts);
+            assertTrue(alerts.contains("h3 stopped responding on both"), alerts);
             assertTrue(alerts.contains("VM vm3 is down:"), alerts);
             assertTrue(row("hosts", 2).contains("○offline"), row("hosts", 2));
             assertTrue(row("vms", 0).startsWith("vm3 ○down"), "what is amiss comes first");

@@ -97,7 +97,7 @@ class OperatingIT {
         String other = moved.contains("alpha") ? "gamma" : "alpha";
         String status =
                 shell.type("cd pool && liveset status --state-dir alpha").text();
-        assertTrue(status.contains("! beta stopped responding: "), status);
+        assertTrue(status.contains("! beta stopped responding on both"), status);
 
         Answer refused = shell.type("cd pool && liveset host off --state-dir " + host);
         assertEquals(1, refused.code(), refused::text);
