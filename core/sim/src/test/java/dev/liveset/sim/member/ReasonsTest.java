@@ -281,6 +281,27 @@ class ReasonsTest extends ShippedPool {
     }
 
     @Test
+    void shouldNotBlameTheWatchdogOfAHostThatHasRebootedBeforeItsRemoval() {
+        begin(3);
+        start("pinned", 4, "h2", "hosts=h2");
+        done(operations().setPool("timings", "patient"));
+        pass(30);
+        pool.play("power-off h2 for 65");
+        Set<Code> reasons = new TreeSet<>();
+        for (int look = 0; look < 120; look++) {
+            pass(1);
+            pool.member("h1")
+                    .view()
+                    .join()
+                    .vm("pinned")
+                    .flatMap(vm -> vm.whyNotRunning())
+                    .ifPresent(why -> reasons.add(why.code()));
+        }
+        assertTrue(
+                reasons.contains(Code.VM_WAITING) && !reasons.contains(Code.VM_NEEDS_CLOSED_HOST), reasons::toString);
+    }
+
+    @Test
     void shouldShowNoHostAsUnarmedWhileItsWatchdogRuns() {
         begin(3);
         start("db", 4, "h2");
