@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.WorstFitPlanner;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.runs.RunNews;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,6 +71,10 @@ final class RecoveryFixture implements RecoveryActions {
     boolean writesFail;
     boolean listsHang;
     boolean plansHang;
+
+    /** The searches for a rebalancing, which the test runs in place of their thread. */
+    final List<Runnable> searches = new ArrayList<>();
+
     boolean readsHang;
     /** Whether the host looks at every answer of the disk before the next one comes, as on a real disk. */
     boolean readsOneByOne;
@@ -164,14 +169,18 @@ final class RecoveryFixture implements RecoveryActions {
 
     /** The same with a hypervisor that moves VMs while they run. */
     static RecoveryFixture movingLive(int self, int hosts) {
+        return movingLive(self, hosts, 8, new WorstFitPlanner());
+    }
+
+    static RecoveryFixture movingLive(int self, int hosts, int maxVms, FailoverPlanner planner) {
         return online(new RecoveryFixture(
                 self,
                 hosts,
                 false,
                 RecoveryRules.ALL,
                 false,
-                8,
-                new WorstFitPlanner(),
+                maxVms,
+                planner,
                 INCARNATION,
                 BOOT,
                 new HighWaterMark(),
@@ -469,7 +478,12 @@ final class RecoveryFixture implements RecoveryActions {
 
     @Override
     public void probe(Probe probe, long callId) {
-        if (probe.kind() == Probe.Kind.PLAN) {
+        if (probe.work() instanceof AutoMoves.Search search) {
+            searches.add(() -> {
+                search.run();
+                recovery.onProbed(callId, new Probe.Result(Probe.Outcome.PASSED, ""));
+            });
+        } else if (probe.kind() == Probe.Kind.PLAN) {
             plans.add(callId);
         }
     }
