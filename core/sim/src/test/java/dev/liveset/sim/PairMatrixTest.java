@@ -178,6 +178,7 @@ class PairMatrixTest {
                 "3/xenserver/pool/migrate-by-hand:h2/slow-path:h2/-14",
                 // The source of another tool's migration is slow to withdraw its claim.
                 "2/majority/pool/migrate-by-hand:h2/storage-stall/+0.765",
+                "2/xenserver/pool/migrate-by-hand:h2/slow-storage/+1.942",
                 // The next master lacks the entries that have added and started a VM.
                 "3/majority/pool/start-vm:h2/lossy-card:h1/-16.31",
                 // A host boots alone, and lacks what the other has recorded.
