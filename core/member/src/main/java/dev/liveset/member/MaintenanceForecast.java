@@ -65,7 +65,7 @@ final class MaintenanceForecast {
         picture = view.picture();
         table = picture.table();
         takenOut = picture.intent().draining() | picture.status().excluded();
-        PlannerPool.Builder after = present(picture).toBuilder();
+        PlannerPool.Builder after = picture.forMoves().toBuilder();
         for (VmView vm : view.vms()) {
             VmRecord record = vm.record();
             PlannerVm planned = picture.planned().vm(vm.index());
@@ -81,15 +81,6 @@ final class MaintenanceForecast {
             }
         }
         layout = after.build();
-    }
-
-    /** Returns the pool as the master sees it when it moves a VM. */
-    static PlannerPool present(PoolPicture picture) {
-        PlannerPool.Builder pool = picture.planned().toBuilder();
-        picture.hosts().stream()
-                .filter(host -> picture.acceptsUnarmed() && picture.lacksWatchdog(host))
-                .forEach(host -> pool.set(host, picture.planned().host(host).enabled(true)));
-        return pool.build();
     }
 
     /** Plans each host in turn. One that cannot be emptied is left as it is. */

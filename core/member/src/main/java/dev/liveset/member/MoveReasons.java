@@ -70,7 +70,7 @@ final class MoveReasons {
         picture = view.picture();
         forecast = new Lazy<>(() -> new MaintenanceForecast(view));
         drain = new Lazy<>(() -> forecast.get().presentDrain());
-        room = new Lazy<>(() -> new Occupancy(MaintenanceForecast.present(picture)));
+        room = new Lazy<>(() -> new Occupancy(picture.forMoves()));
     }
 
     /** Returns a space and a sentence for each of the first VMs, the least hopeful first. */

@@ -595,6 +595,15 @@ final class PoolPicture {
         return planned.get();
     }
 
+    /** Returns the pool as the master sees it when it moves a VM. In shadow mode, unarmed hosts take VMs too. */
+    PlannerPool forMoves() {
+        PlannerPool.Builder moving = planned().toBuilder();
+        hosts().stream()
+                .filter(host -> acceptsUnarmed() && lacksWatchdog(host))
+                .forEach(host -> moving.set(host, planned().host(host).enabled(true)));
+        return moving.build();
+    }
+
     private PlannerPool describeForPlanner() {
         PlannerPool.Builder planned = PlannerPool.builder();
         for (int host = 0; host < pool.hostCount(); host++) {

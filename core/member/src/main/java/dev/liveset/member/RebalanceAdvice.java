@@ -21,10 +21,10 @@ final class RebalanceAdvice {
 
     /** The picture must have the manifests. */
     static Optional<String> of(PoolPicture picture) {
-        Placements placements = Placements.of(picture);
-        PlannerPool before = picture.planned();
+        PlannerPool before = picture.forMoves();
+        Placements placements = new Placements(picture, before);
         int broken = placements.countBrokenRules();
-        boolean missesTarget = placements.target() > 0 && picture.tolerates() < placements.target();
+        boolean missesTarget = placements.target() > 0 && tolerated(before, picture) < placements.target();
         if (isChanging(picture) || broken == 0 && !missesTarget && !Imbalance.isLarge(before)) {
             return Optional.empty();
         }
