@@ -52,9 +52,9 @@ def run(*command, **more):
     return done.stdout
 
 
-def wait_for(what, condition, seconds=180):
+def wait_for(what, condition):
     """Returns the condition's first true result. An error means "not yet"."""
-    last, end = "", time.monotonic() + seconds
+    last, end = "", time.monotonic() + 120 + options.vms
     while time.monotonic() < end:
         try:
             if result := condition():
