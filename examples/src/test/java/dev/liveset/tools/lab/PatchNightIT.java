@@ -51,6 +51,7 @@ class PatchNightIT extends OperatorStory {
             serve(host);
         }
         order("ha return-vms yes");
+        order("ha moves-at-once 1"); // Each machine has one socket for incoming memory.
     }
 
     @Test

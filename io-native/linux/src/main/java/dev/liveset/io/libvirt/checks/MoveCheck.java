@@ -61,7 +61,7 @@ public final class MoveCheck {
             return "it uses " + device.get() + " of its host";
         }
         return TpmEmulator.migrationProblem(host, running).isPresent()
-                ? "this host's libvirt or swtpm cannot migrate its TPM safely"
+                ? "its host's libvirt or swtpm cannot migrate its TPM safely"
                 : "";
     }
 }
