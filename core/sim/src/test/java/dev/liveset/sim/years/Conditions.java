@@ -148,8 +148,8 @@ final class Conditions {
 
     private static boolean hasSharedHost(Moment moment) {
         List<String> places = moment.vms().stream()
-                .filter(vm -> vm.runs() && vm.guest().group() > 0)
-                .map(vm -> vm.guest().group() + " " + vm.host())
+                .filter(vm -> (vm.runs() || !vm.next().isEmpty()) && vm.guest().group() > 0)
+                .map(vm -> vm.guest().group() + " " + (vm.runs() ? vm.host() : vm.next()))
                 .toList();
         return Set.copyOf(places).size() < places.size();
     }

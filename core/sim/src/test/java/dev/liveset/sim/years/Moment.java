@@ -91,8 +91,11 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
         }
     }
 
-    /** @param host the name of the machine that runs it, or an empty string */
-    record Vm(Guest guest, String host, Wish wish, Harm harm) {
+    /**
+     * @param host the name of the machine that runs it, or an empty string
+     * @param next the name of the machine that is starting or receiving it, or an empty string
+     */
+    record Vm(Guest guest, String host, String next, Wish wish, Harm harm) {
         boolean runs() {
             return !host.isEmpty();
         }
@@ -165,6 +168,10 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
         Map<String, Integer> free = new HashMap<>();
         usable.forEach(host -> free.put(host, HOST_GIB));
         vms.forEach(vm -> free.computeIfPresent(vm.host, (host, gib) -> gib - vm.guest.gib()));
+        // A migrating VM takes memory on both hosts.
+        vms.stream()
+                .filter(Vm::runs)
+                .forEach(vm -> free.computeIfPresent(vm.next, (host, gib) -> gib - vm.guest.gib()));
         return free;
     }
 }

@@ -34,7 +34,7 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
         Moment now = site.now();
         List<Moment.Vm> vms = new ArrayList<>(now.vms());
         vms.removeIf(vm -> vm.guest().equals(guest));
-        vms.add(new Moment.Vm(guest, host, Wish.RUN, Moment.Harm.NONE));
+        vms.add(new Moment.Vm(guest, host, "", Wish.RUN, Moment.Harm.NONE));
         Moment then = new Moment(now.hosts(), vms, now.facts());
         return guest.mayRunOn(host)
                 && then.freeGib(List.of(host)).get(host) >= 0

@@ -1,6 +1,7 @@
 package dev.liveset.sim.years;
 
 import dev.liveset.member.Member;
+import dev.liveset.recovery.VmState;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Moment.Absence;
@@ -148,14 +149,21 @@ final class Site {
     Moment now() {
         failed.entrySet().removeIf(entry -> entry.getKey().boots() > entry.getValue().boot && isOnline(entry.getKey()));
         Map<UUID, String> places = new HashMap<>();
+        Map<UUID, String> nextPlaces = new HashMap<>();
         List<Moment.Host> hosts = new ArrayList<>();
         for (TestHost host : kit.hosts()) {
-            host.runningVms().forEach(vm -> places.put(vm, host.name()));
+            Set<UUID> running = host.runningVms();
+            running.forEach(vm -> places.put(vm, host.name()));
+            listedOn(host).stream().filter(vm -> !running.contains(vm)).forEach(vm -> nextPlaces.put(vm, host.name()));
             hosts.add(look(host));
         }
         List<Moment.Vm> vms = new ArrayList<>();
-        wishes.forEach((guest, wish) ->
-                vms.add(new Moment.Vm(guest, places.getOrDefault(guest.id(), ""), wish, harmOf(guest))));
+        wishes.forEach((guest, wish) -> vms.add(new Moment.Vm(
+                guest,
+                places.getOrDefault(guest.id(), ""),
+                nextPlaces.getOrDefault(guest.id(), ""),
+                wish,
+                harmOf(guest))));
         Moment moment = new Moment(hosts, vms, EnumSet.copyOf(facts));
         if (history.isEmpty() || !history.lastEntry().getValue().equals(moment)) {
             // Several moments can pass within a millisecond, and each of them counts.
@@ -163,6 +171,18 @@ final class Site {
             history.put(next.isAfter(kit.now()) ? next : kit.now(), moment);
         }
         return moment;
+    }
+
+    /** Returns the VMs that run on the machine, or are on their way there. */
+    private static List<UUID> listedOn(TestHost host) {
+        try {
+            return host.hypervisor().look().stream()
+                    .filter(sight -> sight.state() == VmState.RUNNING || sight.state() == VmState.ARRIVING)
+                    .map(sight -> sight.vm().uuid())
+                    .toList();
+        } catch (Exception e) {
+            throw new IllegalStateException("the kit's own hypervisor always answers", e);
+        }
     }
 
     private Moment.Host look(TestHost host) {
