@@ -153,8 +153,7 @@ class AutoRebalanceTest {
 
     @Test
     void shouldLeaveAPausedVmAloneUntilItIsResumed() {
-        pool.close();
-        pool = TestPool.of(3).asShipped().migrateLive(Duration.ofSeconds(5));
+        migrateLive(5);
         start("out", 8, "h1", "stays-put=yes");
         start("paused", 8, "h1");
         pool.play("pause-vm 2");
@@ -231,6 +230,97 @@ class AutoRebalanceTest {
         turnOn();
         minutes(8);
         assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"upgrade", "timings", "leave", "pool off"})
+    void shouldNotCountAPlannedRestartAgainstAHost(String work) {
+        leaveEmpty();
+        turnOn();
+        for (int time = 0; time < 2; time++) {
+            switch (work) {
+                case "upgrade" -> {
+                    pool.await(pool.member("h3").handOver());
+                    pool.runUntil(() -> !pool.host("h3").isRunning()).play("power-on h3");
+                }
+                case "leave" -> pool.play("switch-off h3", "30 power-on h3");
+                case "timings" -> pool.play("stretch-timings " + (120 + 10 * time));
+                default -> {
+                    done(operations().poolOff());
+                    pool.play("power-off h3", "60 power-on h3").run(Duration.ofSeconds(100));
+                    done(operations().poolOn());
+                }
+            }
+            minutes(2);
+        }
+        minutes(8);
+
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldTakeNoVmFromAHostWhoseHypervisorIsSilent() {
+        migrateLive(5);
+        IntStream.range(0, 6).forEach(number -> start("vm" + number, 4, "h" + (1 + number % 3)));
+        done(operations().setVm(vms.get("vm1"), Map.of("prefer", "h3")));
+        done(operations().setVm(vms.get("vm2"), Map.of("prefer", "h1")));
+        pool.play("hang-calls h2 for 600");
+        turnOn();
+        minutes(8);
+        assertEquals(0, migrating());
+        assertEquals("h1", pool.hostOf(vms.get("vm2")).orElseThrow().name());
+
+        minutes(10);
+        assertEquals("h3", pool.hostOf(vms.get("vm1")).orElseThrow().name());
+    }
+
+    @Test
+    void shouldTellWhyAVmHasMovedIfANewMasterOrdersItsMoveAgain() {
+        migrateLive(20);
+        leaveEmpty();
+        turnOn();
+        pool.runUntil(() -> migrating() == 1, Duration.ofMinutes(7));
+
+        pool.play("6 stretch-timings 120"); // Each agent is replaced as soon as the first migration is over.
+        minutes(3);
+
+        assertEquals(
+                2,
+                vms.keySet().stream()
+                        .filter(vm -> told(vm).contains("to even out"))
+                        .count());
+    }
+
+    @Test
+    void shouldYieldToVmsThatWaitForTheirTurnToStart() {
+        start("db0", 8, "h1", "order=1", "delay=10min");
+        start("db1", 8, "h1", "order=1");
+        minutes(10);
+        start("web0", 16, "h2", "order=2");
+        start("web1", 16, "h3", "order=2");
+        turnOn();
+        done(operations().poolOff());
+        done(operations().poolOn());
+        minutes(20);
+
+        assertEquals(List.of(), tried);
+    }
+
+    @Test
+    void shouldSuspendARoundWhenTheMasterDies() {
+        IntStream.range(0, 12).forEach(number -> start("vm" + number, 2, "h1"));
+        if (view().master().orElseThrow().name().equals("h1")) {
+            changeMaster();
+        }
+        turnOn();
+        pool.runUntil(() -> tried.size() == 1 && migrating() == 0, Duration.ofMinutes(7));
+
+        pool.play("power-off " + view().master().orElseThrow().name());
+        minutes(4);
+        assertEquals(1, tried.size());
+
+        minutes(5);
+        assertEquals(List.of(0, 6, 6), counts().stream().sorted().toList());
     }
 
     @Test
@@ -337,6 +427,11 @@ class AutoRebalanceTest {
         } else if (broken.contains(move.to().name())) {
             throw new IOException("the connection was refused");
         }
+    }
+
+    private void migrateLive(int seconds) {
+        pool.close();
+        pool = TestPool.of(3).asShipped().migrateLive(Duration.ofSeconds(seconds));
     }
 
     /** Puts three VMs each on h1 and h2. */

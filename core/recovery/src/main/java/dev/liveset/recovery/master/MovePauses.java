@@ -63,11 +63,13 @@ final class MovePauses {
 
     private final RecoverySettings settings;
     private final MasterTable table;
+    private final AssignmentFacts assignmentFacts;
     private long tickNanos = RecoveryView.NEVER;
 
-    MovePauses(RecoverySettings settings, MasterTable table) {
+    MovePauses(RecoverySettings settings, MasterTable table, AssignmentFacts assignmentFacts) {
         this.settings = settings;
         this.table = table;
+        this.assignmentFacts = assignmentFacts;
     }
 
     /** An operator or another tool has chosen the VM's host. */
@@ -121,7 +123,7 @@ final class MovePauses {
             Trouble old = of(host);
             if (table.intent().isInMaintenance(host)) {
                 change(host, any -> new Trouble(0, 0, 0, 0), view); // Somebody is looking after it.
-            } else if (table.intent().isDraining(host)) {
+            } else if (isExpectedToRestart(host, view)) {
                 change(host, any -> new Trouble(0, old.failures, old.failedMigrations, old.minutes), view);
             } else if (HostSet.contains(view.liveset, host) && old.incarnation != now) {
                 Trouble next = old.incarnation != 0 && hasPoolStayedUp
@@ -135,6 +137,10 @@ final class MovePauses {
             tickNanos = view.nowNanos;
             tick(view);
         }
+    }
+
+    private boolean isExpectedToRestart(int host, RecoveryView view) {
+        return table.intent().isDraining(host) || table.intent().poolOff() || assignmentFacts.leavesInOrder(host, view);
     }
 
     private void tick(RecoveryView view) {

@@ -173,6 +173,11 @@ final class RestartPacer {
         return rank(record) <= startingRank;
     }
 
+    /** Whether the VM needs a host, and waits for VMs of a lower order. */
+    boolean delays(VmRecord record, RecoveryView view) {
+        return !mayStart(record) && needs.isNeeded(record, view);
+    }
+
     /** For a VM whose host is already chosen. A guest that shuts down slowly holds up other moves, but no restart. */
     boolean mayStartUnplanned(VmRecord record) {
         return mayStart(record) && rank(record) <= waitingRank && (record.move() == null || rank(record) <= movingRank);
