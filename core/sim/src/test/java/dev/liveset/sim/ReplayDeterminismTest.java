@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.replay.RecordedAgent;
 import dev.liveset.replay.Recording;
@@ -25,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,7 +85,38 @@ class ReplayDeterminismTest {
         assertEquals(6, newDisks);
     }
 
+    /** The master's notes are text, which a recording without names must not replace. */
+    @Test
+    void shouldReplayAnAutomaticRebalancingWithoutNames() throws IOException {
+        List<String> timeline = List.of(
+                "0 live-moves",
+                "0 migration-time 15000",
+                "0 power-on h1",
+                "0 power-on h2",
+                "3 enable-ha",
+                "3 define-vm 1",
+                "3 start-vm 1 h1",
+                "3 define-vm 2",
+                "3 start-vm 2 h1",
+                "360 expect-vm 1 h2");
+        Schedule schedule = new Schedule(
+                SimPools.fast(2), SimSettings.calm(), 1, Plot.SCATTERED, Timeline.parse(timeline, 2), 361_000_000_000L);
+        PoolCommand turnOn = PoolCommand.editPool(new Attributes("rebalance=auto"));
+
+        record(
+                schedule,
+                HostRecorder.Mode.WITHOUT_NAMES,
+                directory,
+                pool -> pool.queue().at(20_000_000_000L, () -> pool.operator().give(turnOn, FILE_NANOS)));
+
+        replayAll(directory);
+    }
+
     private void record(Schedule schedule, HostRecorder.Mode mode, Path folder) {
+        record(schedule, mode, folder, pool -> {});
+    }
+
+    private void record(Schedule schedule, HostRecorder.Mode mode, Path folder, Consumer<SimPool> setUp) {
         List<RecordedAgent> agents = new ArrayList<>();
         try (SimPool pool = new SimPool(schedule.pool(), schedule.settings(), schedule.seed(), false)) {
             pool.births().watchBy((agent, config, settings) -> {
@@ -96,6 +130,7 @@ class ReplayDeterminismTest {
             for (SimAction action : schedule.actions()) {
                 pool.queue().at(action.atNanos(), () -> actions.run(action));
             }
+            setUp.accept(pool);
             pool.runUntil(schedule.endOfFaultsNanos());
             assertNull(pool.claims().violation());
         }
