@@ -9,10 +9,15 @@ import java.util.List;
  * @param causes as {@link Finding#cause} has them
  */
 record Excuse(String name, String episode, List<String> causes) {
-    static final List<Excuse> ALL = List.of(new Excuse(
-            "a VM starts apart from its group and is migrated home at once, so a view sees only its destination's claim",
-            "pool off and on",
-            List.of("false problem VM_STATE_UNKNOWN")));
+    static final List<Excuse> ALL = List.of(
+            new Excuse(
+                    "a VM starts apart from its group and is migrated home at once, so a view sees only its destination's claim",
+                    "pool off and on",
+                    List.of("false problem VM_STATE_UNKNOWN")),
+            new Excuse(
+                    "a new agent shows no access to the statefile until its first read",
+                    "new timings",
+                    List.of("false problem HOST_LOST_STATEFILE")));
 
     boolean covers(Finding finding) {
         return finding.episode().startsWith(episode) && causes.contains(finding.cause());
