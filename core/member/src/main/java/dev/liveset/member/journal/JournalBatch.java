@@ -46,7 +46,7 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
         }
         fresh.sort(Comparator.comparing(Positioned::entry, ORDER));
         List<Positioned> page = firstPage(fresh, Positioned::entry);
-        Map<String, NavigableSet<JournalEntry>> states = statesOfTopicsIn(page, had);
+        Map<String, Topic> topics = topicsIn(page, had);
 
         Map<Integer, Long> stamps = new HashMap<>(cursor.stamps());
         List<Positioned> events = new ArrayList<>();
@@ -59,7 +59,7 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
                 hasGap = true;
             }
             stamps.put(entry.author(), entry.stamp());
-            if (entry.topic().isEmpty() || addIsChange(states.get(entry.topic()), entry)) {
+            if (entry.topic().isEmpty() || topics.get(entry.topic()).add(entry)) {
                 events.add(event);
             }
         }
@@ -81,24 +81,47 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
         return events.subList(0, count);
     }
 
-    private static Map<String, NavigableSet<JournalEntry>> statesOfTopicsIn(
-            List<Positioned> page, List<Positioned> had) {
-        Map<String, NavigableSet<JournalEntry>> states = new HashMap<>();
-        page.forEach(event -> states.putIfAbsent(event.entry().topic(), new TreeSet<>(ORDER)));
-        states.remove("");
-        for (Positioned event : states.isEmpty() ? List.<Positioned>of() : had) {
-            NavigableSet<JournalEntry> ofTopic = states.get(event.entry().topic());
-            if (ofTopic != null) {
-                ofTopic.add(event.entry());
+    private static Map<String, Topic> topicsIn(List<Positioned> page, List<Positioned> had) {
+        Map<String, Topic> topics = new HashMap<>();
+        page.forEach(event -> topics.putIfAbsent(event.entry().topic(), new Topic()));
+        topics.remove("");
+        for (Positioned event : topics.isEmpty() ? List.<Positioned>of() : had) {
+            Topic topic = topics.get(event.entry().topic());
+            if (topic != null) {
+                topic.entries.add(event.entry());
             }
         }
-        return states;
+        topics.values().forEach(Topic::recount);
+        return topics;
     }
 
-    /** Two masters in turn may record one change, and the reader may have had the later of their entries first. */
-    private static boolean addIsChange(NavigableSet<JournalEntry> states, JournalEntry entry) {
-        states.add(entry);
-        return !entry.repeats(states.lower(entry)) && !entry.repeats(states.higher(entry));
+    /** The reader's entries about one topic, and how many of them the history shows. */
+    private static final class Topic {
+        private final NavigableSet<JournalEntry> entries = new TreeSet<>(ORDER);
+        private Repetitions repetitions = new Repetitions();
+        private int news;
+
+        /** Returns whether the history grows. The reader may have had the later of two entries for one change first. */
+        boolean add(JournalEntry entry) {
+            int before = news;
+            entries.add(entry);
+            if (entries.higher(entry) == null) {
+                count(entry);
+            } else {
+                recount();
+            }
+            return news > before;
+        }
+
+        void recount() {
+            repetitions = new Repetitions();
+            news = 0;
+            entries.forEach(this::count);
+        }
+
+        private void count(JournalEntry entry) {
+            news += repetitions.isNews(entry) ? 1 : 0;
+        }
     }
 
     /** The stamp as its position gives the gap the same id on every host, and one that no other gap has. */

@@ -6,13 +6,11 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -269,18 +267,12 @@ public final class JournalLog {
             if (hasGap) {
                 distinct.add(gap(byPosition.firstEntry().getValue().event.entry.millis(), 0));
             }
-            Map<String, JournalEntry> states = new HashMap<>();
-            Map<String, Set<String>> told = new HashMap<>();
+            Map<String, Repetitions> topics = new HashMap<>();
             for (Positioned event : events) {
                 String topic = event.entry.topic();
-                String unique = event.entry.uniqueEvent();
-                if (event.entry.endsTopic()) {
-                    told.remove(topic);
-                } else if (!unique.isEmpty()
-                        && !told.computeIfAbsent(topic, any -> new HashSet<>()).add(unique)) {
-                    continue;
-                }
-                if (topic.isEmpty() || !event.entry.repeats(states.put(topic, event.entry))) {
+                if (topic.isEmpty()
+                        || topics.computeIfAbsent(topic, any -> new Repetitions())
+                                .isNews(event.entry)) {
                     distinct.add(event);
                 }
             }

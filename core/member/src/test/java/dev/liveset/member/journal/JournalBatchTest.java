@@ -85,6 +85,32 @@ class JournalBatchTest {
         assertEquals(Map.of(0, 1L, 1, 2L), cursor.stamps());
     }
 
+    private static JournalEntry ofVm(int author, long stamp, long previous, JournalEvent.Type type, String permit) {
+        return entry(author, stamp, previous, type)
+                .with(JournalEntry.Field.RUN, permit)
+                .with(JournalEntry.Field.PERMIT, permit);
+    }
+
+    @Test
+    void shouldGiveAFailoverOnceThatTheNextMasterHasRecordedAgain() {
+        JournalEntry lost = ofVm(0, 1, 0, JournalEvent.Type.VM_LOST, "first");
+        JournalEntry restarted = ofVm(0, 2, 1, JournalEvent.Type.VM_RESTARTED, "second");
+        JournalEntry lostAgain = ofVm(1, 3, 0, JournalEvent.Type.VM_LOST, "first");
+        JournalEntry restartedAgain = ofVm(1, 4, 3, JournalEvent.Type.VM_RESTARTED, "second");
+        JournalEntry nextLoss = ofVm(1, 5, 4, JournalEvent.Type.VM_LOST, "second");
+        JournalLog whole = host(lost, restarted, lostAgain, restartedAgain, nextLoss);
+        assertEquals(List.of(1L, 2L, 5L), stamps(whole.history()));
+        assertEquals(stamps(whole.history()), read(whole));
+
+        cursor = JournalCursor.BEGINNING;
+        assertEquals(List.of(1L, 2L), read(host(lost, restarted)));
+        assertEquals(List.of(5L), read(whole));
+
+        cursor = JournalCursor.BEGINNING;
+        assertEquals(List.of(3L, 4L), read(host(lostAgain, restartedAgain)));
+        assertEquals(List.of(5L), read(whole));
+    }
+
     @Test
     void shouldGiveALateEventAndNoGap() {
         JournalEntry newer = entry(1, 2, 0, JournalEvent.Type.HOST_JOINED);
