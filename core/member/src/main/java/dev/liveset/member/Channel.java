@@ -57,6 +57,17 @@ final class Channel {
         }
     }
 
+    /** A machine can keep its id in another pool, so the check holds only while each probe soon finds it as before. */
+    private record Checked(Line hello, long nanos) {
+        private static final long HOLDS_NANOS = 10_000_000_000L;
+
+        boolean holdsFor(Line next) {
+            return hello.text("id").equals(next.text("id"))
+                    && hello.flag("out") == next.flag("out")
+                    && System.nanoTime() - nanos < HOLDS_NANOS;
+        }
+    }
+
     private final String name;
 
     /** The client's pool, which the first reply of any of its hosts may settle. */
@@ -79,8 +90,8 @@ final class Channel {
     private volatile boolean isInPool;
     private volatile boolean isOlder;
 
-    /** The id of an older host whose view has been checked, until a request fails. */
-    private volatile String checkedHost = "";
+    /** What the last probe has found of an older host whose view has been checked. Null once a request has failed. */
+    private volatile Checked checked;
 
     /** The other pool that was last warned of. */
     private volatile PoolIdentity warnedOf = PoolIdentity.UNKNOWN;
@@ -162,7 +173,7 @@ final class Channel {
     private IOException failed(IOException e) {
         state = ConnectionState.UNREACHABLE;
         isOlder = false;
-        checkedHost = "";
+        checked = null;
         return e;
     }
 
@@ -190,10 +201,13 @@ final class Channel {
     /** Returns whether the host is in the liveset. Throws if it is silent, or belongs to another pool. */
     boolean probe(long deadlineNanos) throws IOException {
         Line hello = ask(PROBE, lines -> lines.get(0), lines -> !lines.get(0).flag("out"), deadlineNanos);
-        if (isOlder && !hello.text("id").equals(checkedHost)) {
-            checkNameInView(!hello.flag("out"), deadlineNanos);
-            isOlder = true;
-            checkedHost = hello.text("id");
+        if (isOlder) {
+            Checked last = checked;
+            if (last == null || !last.holdsFor(hello)) {
+                checkNameInView(!hello.flag("out"), deadlineNanos);
+                isOlder = true;
+            }
+            checked = new Checked(hello, System.nanoTime());
         }
         isInPool = !hello.flag("out");
         return isInPool;

@@ -159,6 +159,30 @@ class OnePoolTest {
         }
     }
 
+    /** A stack gives a machine the same id in every pool. */
+    @Test
+    void shouldCheckAnOlderHostAgainThatHasBeenOutOfThePool() {
+        AtomicReference<PoolClient.Transport> retired = new AtomicReference<>(toOlder(office));
+        AtomicReference<PoolClient.Transport> kept = new AtomicReference<>(to(office));
+        UUID vm = UUID.randomUUID();
+        try (PoolClient pool = PoolClient.overAny(List.of(
+                request -> retired.get().exchange(request),
+                request -> kept.get().exchange(request)))) {
+            assertEquals(office.id(), pool.id());
+            retired.set(request ->
+                    toOlder(office).exchange(request).replaceFirst("(?m)^host\tid=[^\t\n]*$", "$0\tout=true"));
+            assertEquals(office.id(), pool.id());
+
+            retired.set(request -> toOlder(lab)
+                    .exchange(request)
+                    .replace(lab.id().toString(), office.id().toString()));
+            kept.set(AWAY);
+
+            assertEquals(CommandResult.Status.REFUSED, add(pool, vm).status());
+            assertTrue(lab.view().join().vm(vm).isEmpty());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFindTheNamedPoolInAnOutdatedList(boolean isOlder) {
