@@ -257,6 +257,21 @@ class OnePoolTest {
     }
 
     @Test
+    void shouldNotCallThePoolUnreachableWhileItIsBeingClosed() throws Exception {
+        BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
+        ClientThreads threads = new ClientThreads();
+        Map<String, Channel.Wire> hosts = Map.of("h", to(office)::exchange);
+        Channels channels = new Channels(() -> hosts, true, PoolIdentity.UNKNOWN, states::add, threads);
+        assertTrue(channels.probe(Channel.deadline(Channel.LIMIT)).isInPool());
+
+        threads.close();
+        assertThrows(IOException.class, () -> channels.probe(Channel.deadline(Channel.LIMIT)));
+        channels.close();
+
+        assertEquals(List.of(ConnectionState.CONNECTED, ConnectionState.CLOSED), List.of(states.take(), states.take()));
+    }
+
+    @Test
     void shouldReportItsStateWhileItIsIdle() throws InterruptedException {
         BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
         AtomicReference<PoolClient.Transport> host = new AtomicReference<>(to(office));
