@@ -14,6 +14,8 @@ final class Retries {
 
     private static final long REMINDER_NANOS = 10 * QUIET_NANOS;
 
+    private static final String ENDED = "The member has ended, or the client was closed.";
+
     private final Background background;
 
     /** Null while the work succeeds. */
@@ -74,6 +76,6 @@ final class Retries {
     }
 
     synchronized Optional<String> problem() {
-        return Optional.ofNullable(problem);
+        return Optional.ofNullable(background.hasEnded() ? ENDED : problem);
     }
 }

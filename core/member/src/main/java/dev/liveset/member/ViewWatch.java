@@ -19,7 +19,10 @@ public interface ViewWatch extends AutoCloseable {
     /** Returns a future that completes when the listener has handled its first view. It fails if the watch ends first. */
     CompletableFuture<PoolView> synced();
 
-    /** Returns why the last attempt has failed: no host answered, the view was stale, or the listener threw. */
+    /**
+     * Returns why the last attempt has failed: no host answered, the view was stale, or the listener threw. It also reports
+     * that the member or client has ended, and the watch with it.
+     */
     Optional<String> problem();
 
     /** Ends the watch. A view that is being delivered may still reach the listener. */

@@ -125,6 +125,32 @@ class FollowingTest {
     }
 
     @Test
+    void shouldSayThatNoEventsComeWhileItsHostIsOutOrHasEnded() {
+        Member member = pool.start().member("h3");
+        Journal.Subscription subscription = member.journal().follow("", this::store);
+        ViewWatch watch = member.watch(NEVER, this::remember);
+        pass(20);
+        assertEquals(Optional.empty(), subscription.problem());
+
+        member.enterMaintenance().join();
+        pass(20);
+        pool.startVm("db", "h1");
+        pass(20);
+        assertFalse(copy.stream().anyMatch(event -> event.vmName().equals("db")));
+        assertTrue(subscription.problem().orElseThrow().contains("not in the pool"));
+
+        member.rejoin().join();
+        pass(20);
+        assertEquals(Optional.empty(), subscription.problem());
+        assertEquals(Set.copyOf(pool.member("h1").journal().history()), Set.copyOf(copy));
+
+        member.suspend().join();
+        pass(1);
+        assertTrue(subscription.problem().orElseThrow().contains("has ended"));
+        assertTrue(watch.problem().orElseThrow().contains("has ended"));
+    }
+
+    @Test
     void shouldGiveOnlyLaterEventsForThePresentCursor() {
         pool.startVm("earlier", "h1");
         pass(5);
