@@ -256,6 +256,24 @@ class OnePoolTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCallThePoolUnreachableOnlyIfNoLaterRequestWasAnswered(boolean wasAnswered) {
+        Map<String, Channel.Wire> hosts = Map.of("h", to(office)::exchange);
+        Channels channels = new Channels(() -> hosts, true, PoolIdentity.UNKNOWN, null, new ClientThreads());
+        Channels.Question<Void> lost = host -> {
+            if (wasAnswered) {
+                assertEquals(host, channels.probe(Channel.deadline(Channel.LIMIT)));
+            }
+            throw new IOException("no reply in time");
+        };
+
+        assertThrows(IOException.class, () -> channels.ask(lost, Channel.deadline(Channel.LIMIT)));
+
+        assertEquals(wasAnswered ? ConnectionState.CONNECTED : ConnectionState.UNREACHABLE, channels.state());
+        channels.close();
+    }
+
     @Test
     void shouldNotCallThePoolUnreachableWhileItIsBeingClosed() throws Exception {
         BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
