@@ -1,5 +1,5 @@
 # Prometheus alert rules for Liveset (core/docs/operate/MONITORING.md). They work whether you scrape all hosts or only one.
-# The liveset_planned_* gauges leave out planned work, as the pool's own alerts do. Hosts before version 0.7.0 lack them.
+# The gauges of planned work leave it out, as the pool's own alerts do. Hosts before version 0.7.0 lack them.
 # To test them: promtool test rules alerts-test.yml
 groups:
   - name: liveset
