@@ -51,6 +51,7 @@ class MaintenancePlanTest {
     private final Map<Integer, String> starts = new HashMap<>();
     private boolean migratesLive = true;
     private boolean isShadow;
+    private int roomFor = 64;
     private TestPool pool;
 
     @AfterEach
@@ -212,6 +213,27 @@ class MaintenancePlanTest {
     }
 
     @Test
+    void shouldNoticeTheEndOfAJobThatAFullStatefileCouldNotRecord() {
+        roomFor = 15;
+        begin(2);
+        start("gpu", 4, "h2", "hosts=h2", "maintenance=stop");
+        for (int number = 2; number <= roomFor; number++) {
+            done(operations().add(SimAction.vm(number).uuid(), "vm" + number, 64, Map.of()));
+        }
+        busy.add("gpu");
+        pass(5);
+        assertEquals(List.of(Action.STOP), actions(plan("h2")), "the table has no room for the note");
+        var out = pool.member("h2").enterMaintenance();
+        pass(60);
+        assertEquals("h2", at("gpu"));
+
+        busy.clear();
+
+        pool.runUntil(out::isDone, Duration.ofSeconds(20));
+        assertEquals("", at("gpu"));
+    }
+
+    @Test
     void shouldKeepAVmRunningThatLosesItsWayBackWhileOthersLeave() {
         begin(2);
         start("gpu", 4, "h2", "hosts=h2", "maintenance=stop");
@@ -366,6 +388,7 @@ class MaintenancePlanTest {
         };
         pool = TestPool.of(hosts)
                 .asShipped()
+                .roomFor(roomFor)
                 .eachHost((host, member) ->
                         (isShadow ? member.shadow() : member).vms(new InspectingHypervisor(host, troubles), 65_536));
     }
