@@ -256,7 +256,8 @@ final class MaintenanceForecast {
         String why = switch (action) {
             case STOP ->
                 "it has maintenance=stop, and "
-                        + (evacuee.canMigrate() ? "no other host can take it" : evacuee.whyNoMigration());
+                        + (evacuee.canMigrate() ? "no other host can take it" : evacuee.whyNoMigration())
+                        + (evacuee.isSourceCordoned() ? "; it starts there only once that host is uncordoned" : "");
             case RESTART -> evacuee.whyNoMigration();
             default -> ifMigrationFails(evacuee);
         };

@@ -184,20 +184,11 @@ class MaintenancePlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "unfit, stop, lacks something",
-        "unfit, migrate, allowed on no other host",
-        "cordoned, stop, h2 is cordoned",
-        "cordoned, migrate, allowed on no other host"
-    })
-    void shouldNeitherStopNorAdviseToStopAVmThatCouldNotStartAgain(String cause, String setting, String words) {
+    @CsvSource({"stop, lacks something", "migrate, allowed on no other host"})
+    void shouldNeitherStopNorAdviseToStopAVmThatCouldNotStartAgain(String setting, String words) {
         begin(2);
         start("db", 4, "h2", "hosts=h2", "maintenance=" + setting);
-        if (cause.equals("unfit")) {
-            starts.put(1, "its ISO is gone");
-        } else {
-            done(operations().cordon(host("h2")));
-        }
+        starts.put(1, "its ISO is gone");
         pass(5);
 
         CommandResult refusal = tryToEmpty("h2");
@@ -206,10 +197,28 @@ class MaintenancePlanTest {
         assertSays(refusal.sentence(), words);
         assertFalse(refusal.sentence().contains("maintenance="), refusal::sentence);
         starts.clear();
-        done(operations().uncordon(host("h2")));
         done(operations().setVm(vms.get("db"), Map.of("maintenance", "stop")));
         pass(5);
         empty("h2");
+    }
+
+    /** XenServer's users disable a host before they evacuate it. */
+    @Test
+    void shouldEmptyACordonedHostAndSayWhatItsVmWaitsFor() {
+        begin(2);
+        start("gpu", 4, "h2", "hosts=h2");
+        done(operations().cordon(host("h2")));
+        assertSays(tryToEmpty("h2").sentence(), "back and uncordoned, set maintenance=stop");
+        done(operations().setVm(vms.get("gpu"), Map.of("maintenance", "stop")));
+        assertSays(plan("h2").steps().get(0).why(), "uncordoned");
+
+        empty("h2");
+
+        done(operations().endMaintenance(host("h2")));
+        assertSays(pool.await(operations().awaitReturn(host("h2"))).sentence(), "gpu", "Uncordon");
+        done(operations().uncordon(host("h2")));
+        done(operations().awaitReturn(host("h2")));
+        assertEquals("h2", at("gpu"));
     }
 
     @Test
