@@ -141,6 +141,11 @@ class PoolUpdateIT {
         order("vm set pinned maintenance=stop");
         assertHas(said, "No host was touched.", "pinned");
 
+        order("host cordon alpha");
+        said = fails(UPDATE + REBOOTS + NOTED);
+        order("host uncordon alpha");
+        assertHas(said, "No host was touched.", "cordoned, so their VMs could not come back: alpha.");
+
         assertHas(fails(UPDATE + NOTED), "--reboot-by");
         assertHas(fails(UPDATE + REBOOTS + NOTED + "delta"), "There is no host 'delta'");
         assertHas(succeeds(UPDATE + REBOOTS + NOTED + "--dry-run"), "web", "pinned", "The update can begin.");

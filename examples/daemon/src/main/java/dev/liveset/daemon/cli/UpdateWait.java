@@ -1,0 +1,74 @@
+package dev.liveset.daemon.cli;
+
+import dev.liveset.member.HostView;
+import dev.liveset.member.MaintenancePlan;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * Decides whether {@code pool update} waits once more for VMs to leave a host, or to return to it. One request waits for
+ * 15 minutes, and a backup can take hours.
+ */
+final class UpdateWait {
+    private final String name;
+    private final HostView.State expected;
+    private boolean hasSpareRound = true;
+
+    /** @param expected the host's state while the VMs move */
+    UpdateWait(String name, HostView.State expected) {
+        this.name = name;
+        this.expected = expected;
+    }
+
+    /**
+     * Whether all that holds the VMs up ends by itself. A move gets one more request, because the job that it has waited
+     * for may have ended just before the limit.
+     *
+     * @param plans plans the maintenance of a host, which tells the VMs that have a job
+     */
+    boolean goesOn(PoolView view, Function<UUID, MaintenancePlan> plans) {
+        Optional<UUID> host = view.hosts().stream()
+                .filter(one -> one.name().equals(name) && one.state() == expected)
+                .map(HostView::id)
+                .findFirst();
+        if (view.isStale() || host.isEmpty()) {
+            return false;
+        }
+        List<VmView> late =
+                view.vms().stream().filter(vm -> isLate(vm, host.get())).toList();
+        List<UUID> busy = late.stream()
+                .flatMap(vm -> vm.host().stream())
+                .map(HostView::id)
+                .distinct()
+                .flatMap(present -> plans.apply(present).steps().stream())
+                .filter(step -> step.action() == MaintenancePlan.Action.WAIT)
+                .map(MaintenancePlan.Step::vm)
+                .toList();
+        List<VmView> held = late.stream().filter(vm -> !isMoving(vm)).toList();
+        boolean waits = held.isEmpty()
+                ? hasSpareRound && !late.isEmpty()
+                : held.stream().allMatch(vm -> busy.contains(vm.id()) && !has(vm, Problem.Code.VM_RETURN_GIVEN_UP));
+        hasSpareRound = !held.isEmpty();
+        return waits;
+    }
+
+    private boolean isLate(VmView vm, UUID host) {
+        return vm.state() == VmView.State.STOPPING
+                ? expected == HostView.State.ENTERING_MAINTENANCE
+                        && vm.host().map(HostView::id).equals(Optional.of(host))
+                : vm.whyNotMoved().flatMap(Problem::host).equals(Optional.of(host));
+    }
+
+    private static boolean isMoving(VmView vm) {
+        return vm.state() == VmView.State.STOPPING || has(vm, Problem.Code.VM_MOVE_PENDING);
+    }
+
+    private static boolean has(VmView vm, Problem.Code code) {
+        return vm.whyNotMoved().filter(why -> why.code() == code).isPresent();
+    }
+}
