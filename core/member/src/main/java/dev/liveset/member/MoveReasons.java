@@ -170,8 +170,19 @@ final class MoveReasons {
                 : Optional.empty();
     }
 
+    /** A VM that is shut down for its move counts as migrating, even while that shutdown fails. */
+    private Optional<Cause> failingStop(VmView vm) {
+        int host = vm.hostIndex();
+        return picture.error(CallError.ofStop(vm.record().vm()), host)
+                .map(words -> new Cause(
+                        Outlook.STUCK,
+                        "the hypervisor cannot stop it: " + words,
+                        "Fix the cause on " + picture.name(host) + "."));
+    }
+
     private Delay leaving(VmView vm) {
-        return delay(vm, "has not left", vm.hostIndex(), unreachable(vm).orElseGet(() -> whyNotGone(vm)));
+        Cause cause = unreachable(vm).or(() -> failingStop(vm)).orElseGet(() -> whyNotGone(vm));
+        return delay(vm, "has not left", vm.hostIndex(), cause);
     }
 
     private Delay returning(VmView vm, int home) {
