@@ -192,7 +192,9 @@ final class MoveReasons {
     private Delay delay(VmView vm, String state, int host, Cause cause) {
         Code code = switch (cause.outlook) {
             case GIVEN_UP -> Code.VM_RETURN_GIVEN_UP;
-            case STUCK, BUSY -> Code.VM_MOVE_BLOCKED;
+            case STUCK -> Code.VM_MOVE_BLOCKED;
+            // Only a report is withdrawn when the job ends. The refusal of a migration may be old.
+            case BUSY -> evacuee(vm).isBusy() ? Code.VM_MOVE_AWAITS_JOB : Code.VM_MOVE_BLOCKED;
             case UNDER_WAY -> Code.VM_MOVE_PENDING;
         };
         Problem problem = Problem.of(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.VmId;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -19,6 +20,7 @@ import dev.liveset.sim.TestPool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -37,6 +39,7 @@ class UpdateWaitTest {
     private final Set<String> failing = new HashSet<>();
     private final UpdateWait emptying = new UpdateWait("h2", HostView.State.ENTERING_MAINTENANCE);
     private final UpdateWait returning = new UpdateWait("h2", HostView.State.ONLINE);
+    private String unableToStop = "";
     private TestPool pool;
     private UUID db;
 
@@ -74,6 +77,20 @@ class UpdateWaitTest {
 
         after(operations().beginMaintenance(h2()), 30);
 
+        assertFalse(goesOn(emptying));
+    }
+
+    @Test
+    void shouldNotWaitForAShutdownThatFails() {
+        pool.await(operations().setVm(db, Map.of("maintenance", "restart"))).orThrow();
+        failing.add("db");
+        unableToStop = "h2";
+
+        after(operations().beginMaintenance(h2()), 30);
+
+        assertEquals(
+                VmView.State.MIGRATING,
+                pool.await(pool.member("h1").view()).vm(db).orElseThrow().state());
         assertFalse(goesOn(emptying));
     }
 
@@ -117,9 +134,7 @@ class UpdateWaitTest {
     }
 
     private boolean goesOn(UpdateWait wait) {
-        return wait.goesOn(
-                pool.await(pool.member("h1").view()),
-                host -> pool.await(operations().planMaintenance(host)));
+        return wait.goesOn(pool.await(pool.member("h1").view()));
     }
 
     private PoolOperations operations() {
@@ -149,6 +164,9 @@ class UpdateWaitTest {
 
         @Override
         public void stop(VmId vm, Permit permit) throws Exception {
+            if (host.name().equals(unableToStop)) {
+                throw new IOException("the device is busy");
+            }
             host.hypervisor().stop(vm, permit);
         }
 

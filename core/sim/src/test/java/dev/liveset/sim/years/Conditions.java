@@ -95,7 +95,13 @@ final class Conditions {
         pool(moment -> false, STORAGE_WARNING, STATEFILE_RESTORED, STATE_DIRECTORY_FULL, NETWORK_DOWN, PACKETS_LOST);
         pool(moment -> false, VM_ANTI_AFFINITY, VM_HUNG, VM_KEEPS_ENDING, VM_ENDED_OFTEN, VM_DISK_LOST, VM_DISK_FULL);
         pool(moment -> false, VM_GONE, VM_UNFIT_HOSTS, VM_CANNOT_RESTART, VM_UNMANAGED, VM_PAUSED, VM_RAN_TWICE);
-        pool(moment -> false, HOST_DRAIN_WAITS, HOST_DRAIN_OVERDUE, VM_MOVE_PENDING, VM_MOVE_BLOCKED);
+        pool(
+                moment -> false,
+                HOST_DRAIN_WAITS,
+                HOST_DRAIN_OVERDUE,
+                VM_MOVE_PENDING,
+                VM_MOVE_BLOCKED,
+                VM_MOVE_AWAITS_JOB);
         pool(moment -> false, VM_UNMIRRORED, VM_HELD, VM_STOP_FAILING);
     }
 

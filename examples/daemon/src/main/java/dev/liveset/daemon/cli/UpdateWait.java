@@ -1,14 +1,12 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.member.HostView;
-import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 
 /**
  * Decides whether {@code pool update} waits once more for VMs to leave a host, or to return to it. One request waits for
@@ -28,10 +26,8 @@ final class UpdateWait {
     /**
      * Whether all that holds the VMs up ends by itself. A move gets one more request, because the job that it has waited
      * for may have ended just before the limit.
-     *
-     * @param plans plans the maintenance of a host, which tells the VMs that have a job
      */
-    boolean goesOn(PoolView view, Function<UUID, MaintenancePlan> plans) {
+    boolean goesOn(PoolView view) {
         Optional<UUID> host = view.hosts().stream()
                 .filter(one -> one.name().equals(name) && one.state() == expected)
                 .map(HostView::id)
@@ -41,18 +37,10 @@ final class UpdateWait {
         }
         List<VmView> late =
                 view.vms().stream().filter(vm -> isLate(vm, host.get())).toList();
-        List<UUID> busy = late.stream()
-                .flatMap(vm -> vm.host().stream())
-                .map(HostView::id)
-                .distinct()
-                .flatMap(present -> plans.apply(present).steps().stream())
-                .filter(step -> step.action() == MaintenancePlan.Action.WAIT)
-                .map(MaintenancePlan.Step::vm)
-                .toList();
         List<VmView> held = late.stream().filter(vm -> !isMoving(vm)).toList();
         boolean waits = held.isEmpty()
                 ? hasSpareRound && !late.isEmpty()
-                : held.stream().allMatch(vm -> busy.contains(vm.id()) && !has(vm, Problem.Code.VM_RETURN_GIVEN_UP));
+                : held.stream().allMatch(vm -> has(vm, Problem.Code.VM_MOVE_AWAITS_JOB));
         hasSpareRound = !held.isEmpty();
         return waits;
     }
@@ -65,7 +53,8 @@ final class UpdateWait {
     }
 
     private static boolean isMoving(VmView vm) {
-        return vm.state() == VmView.State.STOPPING || has(vm, Problem.Code.VM_MOVE_PENDING);
+        return vm.state() == VmView.State.STOPPING && vm.whyNotRunning().isEmpty()
+                || has(vm, Problem.Code.VM_MOVE_PENDING);
     }
 
     private static boolean has(VmView vm, Problem.Code code) {
