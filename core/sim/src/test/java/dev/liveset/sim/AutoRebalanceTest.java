@@ -291,6 +291,22 @@ class AutoRebalanceTest {
                         .count());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {41, 50})
+    void shouldNotFillAHostRightAfterALongEvacuation(int seconds) {
+        migrateLive(seconds);
+        IntStream.range(0, 20)
+                .forEach(number ->
+                        start("vm" + number, number < 16 ? 1 : 8, number < 16 ? "h3" : "h" + (1 + number % 2)));
+        turnOn();
+
+        done(operations().evacuate(host("h3")));
+
+        assertEquals(0, counts().get(2));
+        minutes(3);
+        assertEquals(0, counts().get(2));
+    }
+
     @Test
     void shouldYieldToVmsThatWaitForTheirTurnToStart() {
         start("db0", 8, "h1", "order=1", "delay=10min");
