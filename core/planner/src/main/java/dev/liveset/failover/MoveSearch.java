@@ -125,7 +125,10 @@ final class MoveSearch {
         return null;
     }
 
-    /** Searches breadth-first for several migrations that help the rules together. Returns an empty list for none. */
+    /**
+     * Searches breadth-first for several migrations that help the rules together. Returns an empty list for none. None of
+     * them harms a rule, because the next search would repair that with another VM, and the two would swap for ever.
+     */
     private List<Move> makingRoomForARule(Tolerance tolerance) {
         if (BrokenRule.in(pool, preferences).isEmpty()) {
             return List.of();
@@ -139,7 +142,7 @@ final class MoveSearch {
                     return node.moves;
                 }
                 rejections++;
-            } else if (mayExpand(seen)) {
+            } else if (node.penalty == 0 && mayExpand(seen)) {
                 node.moves.forEach(move -> put(move.vm(), move.to()));
                 expand(node, queue, seen);
                 undo(node);

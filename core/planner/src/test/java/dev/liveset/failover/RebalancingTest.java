@@ -64,6 +64,33 @@ class RebalancingTest {
                 steps(pool.build(), List.of(new VmPreference(0b010, 0, -1), VmPreference.NONE), 0));
     }
 
+    /** Five VMs that should be apart share three hosts, so a swap of two of them changes nothing. */
+    @Test
+    void shouldNotSwapVmsOfOneGroupForEver() {
+        PlannerPool.Builder builder = PlannerPool.builder();
+        IntStream.range(0, 3).forEach(host -> builder.add(PlannerHost.of("h" + host, 64)));
+        int group = builder.add(new AntiAffinityGroup("apart", false, false));
+        int[] sizes = {16, 16, 8, 4, 2, 16, 32, 8, 16, 16, 8};
+        int[] places = {1, 2, 0, 2, 0, 1, 0, 0, 2, 1, 2};
+        for (int vm = 0; vm < sizes.length; vm++) {
+            boolean isApart = List.of(1, 4, 5, 8, 9).contains(vm);
+            builder.add(PlannerVm.named("vm", sizes[vm]).on(places[vm]).inGroup(isApart ? group : PlannerVm.NO_GROUP));
+        }
+        PlannerPool pool = builder.build();
+        List<VmPreference> preferences = new ArrayList<>(none(pool));
+        preferences.set(0, new VmPreference(0b010, 0, -1));
+        preferences.set(2, new VmPreference(0, 1, -1));
+        preferences.set(4, new VmPreference(0b001, 1, -1));
+        preferences.set(7, new VmPreference(0b001, 0, -1));
+        preferences.set(9, new VmPreference(0, 1, -1));
+
+        for (int round = 0; round < 2; round++) {
+            pool = after(pool, steps(pool, preferences, 1));
+        }
+
+        assertEquals(List.of(), steps(pool, preferences, 1));
+    }
+
     @Test
     void shouldProposeOnlyMigrationsThatAreAllowed() {
         PlannerPool.Builder builder = hosts(3);
