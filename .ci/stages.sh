@@ -164,8 +164,10 @@ stage_years() {
     local first
     first=$(first_seed)
     slow_tests -pl core/sim -am -Dsurefire.includes='**/YearsTest.java' \
-        -Dliveset.years=$((first + ${1%-*}))-$((first + ${1#*-}))
+        -Dliveset.years=$((first + ${1%-*}))-$((first + ${1#*-})) "${@:2}"
 }
+
+stage_rebalancing() { stage_years "$1" -Dliveset.years.rebalance=true; }
 
 stage_campaign() {
     local all=(--seed "$(first_seed)" --other-hands --strange-hosts --successors --changes --operations --guest-faults

@@ -32,7 +32,12 @@ final class Events {
             case HOST_REMOVED -> past.host(event.host(), host -> host.absence() == Absence.REMOVED);
             case MASTER_CHANGED -> past.host(event.host(), Moment.Host::isMaster);
             // A notice is free text, whose reasons are judged too. A pool in which nothing happens has none.
-            case VM_NOTICE -> isDisturbed(past) || past.vm(event.vm(), vm -> !vm.runs());
+            case VM_NOTICE ->
+                isDisturbed(past)
+                        || past.vm(event.vm(), vm -> !vm.runs())
+                        // This hypervisor does not say beforehand which VMs cannot migrate.
+                        || past.ever(Moment.Fact.REBALANCING)
+                                && past.vm(event.vm(), vm -> vm.guest().kind() == Guest.Kind.DEVICE);
             case HOST_NOTICE -> isDisturbed(past);
             case PROBLEM_RAISED, PROBLEM_ENDED, COMMAND_BEGUN, COMMAND -> true;
             // A host that was away for long says so, but the year listens on all hosts.

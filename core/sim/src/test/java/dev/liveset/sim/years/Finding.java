@@ -19,6 +19,8 @@ record Finding(Kind kind, String topic, String episode, String evidence) {
         NEEDLESS_REFUSAL,
         NEEDLESS_REBOOT,
         NEEDLESS_RESET,
+        NEEDLESS_MOVE,
+        MISSING_MOVE,
         /** The pool has not come to rest, or a checker of the simulator has failed. The year ends here. */
         BROKEN
     }

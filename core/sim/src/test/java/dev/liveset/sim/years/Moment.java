@@ -29,6 +29,7 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
         CHANGING,
         KEY_CHANGING,
         PATIENT_TIMINGS,
+        REBALANCING,
         /** The operator has set the failure target, instead of leaving the default. */
         TARGET_CHOSEN
     }

@@ -116,6 +116,7 @@ final class Operator {
         judge.expectEvent(JournalEvent.Type.VM_ADDED, guest.id());
         must("vm add", operations().add(guest.id(), guest.name(), guest.gib() * 1024L, guest.settings()));
         willStart(guest);
+        site.place(guest);
         must(
                 "vm start",
                 operations().start(guest.id(), kit.host(guest.home()).id()).done());

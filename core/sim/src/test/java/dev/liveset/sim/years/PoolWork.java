@@ -68,6 +68,7 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
     private void start(Guest guest, TestHost host) {
         if (hasRoom(guest, host.name())) {
             operator.willStart(guest);
+            site.place(guest);
             operator.must(
                     "vm start",
                     operator.operations().start(guest.id(), host.id()).done());
@@ -83,6 +84,7 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
 
     private void migrate(Guest guest, TestHost to) {
         if (guest.kind() == Guest.Kind.PLAIN && !site.guestsOn(to).contains(guest) && hasRoom(guest, to.name())) {
+            site.place(guest);
             operator.must(
                     "vm migrate",
                     operator.operations().migrate(guest.id(), to.id()).done());

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,8 @@ final class Site {
 
     private final Map<Guest, Wish> wishes = new LinkedHashMap<>();
     private final Map<Guest, Harm> harms = new HashMap<>();
+
+    private final Set<Guest> placed = new HashSet<>();
 
     Site(TestPool kit) {
         this.kit = kit;
@@ -98,6 +101,17 @@ final class Site {
     void set(Guest guest, Harm harm) {
         harms.put(guest, harm);
         now();
+    }
+
+    /** The operator chooses the guest's host. */
+    void place(Guest guest) {
+        if (has(Fact.REBALANCING)) {
+            placed.add(guest);
+        }
+    }
+
+    boolean isPlaced(Guest guest) {
+        return placed.contains(guest);
     }
 
     Harm harmOf(Guest guest) {

@@ -30,19 +30,27 @@ final class Year {
     private static final int LARGE = 16;
     private static final int VMS_PER_HOST = 3;
 
+    /** The episodes that end with an empty host. */
+    private static final Set<String> REPAIRS =
+            Set.of("a new host", "a replaced host", "a host's death", "a host that is cut off");
+
     /**
      * @param mayOverlap whether a host may be in maintenance meanwhile
      * @param weight how often it is drawn, after each kind has been played once
      */
     private record Episode(String name, boolean mayOverlap, int weight, Runnable steps) {}
 
-    /** @param codes the problem codes that the pool has reported */
+    /**
+     * @param codes the problem codes that the pool has reported
+     * @param automaticMoves the migrations after repairs
+     */
     record Result(
             int hosts,
             int episodes,
             Duration length,
             List<Finding> findings,
             Set<Problem.Code> codes,
+            int automaticMoves,
             List<String> log) {}
 
     private final Random random;
@@ -54,10 +62,15 @@ final class Year {
     private final HostWork hostWork;
     private final PoolWork poolWork;
     private final Faults faults;
+    private final Balance balance;
+    private final boolean rebalances;
+    private Duration migration;
     private boolean isWatching;
     private int looks;
 
-    Year(long seed) {
+    /** @param rebalances whether the pool has {@code rebalance=auto}, its only departure from the defaults */
+    Year(long seed, boolean rebalances) {
+        this.rebalances = rebalances;
         random = new Random(new SplittableRandom(seed).nextLong());
         hosts = seed % LARGE_EVERY == 0 ? LARGE - 1 : SIZES[random.nextInt(SIZES.length)];
         kit = TestPool.of(hosts).withSeed(seed).spareMachines(1).asShipped();
@@ -67,6 +80,7 @@ final class Year {
         hostWork = new HostWork(kit, site, judge, operator);
         poolWork = new PoolWork(kit, site, judge, operator, random);
         faults = new Faults(kit, site, judge, operator, new HashSet<>());
+        balance = new Balance(kit, site, judge, operator);
     }
 
     private List<Episode> kinds() {
@@ -132,18 +146,28 @@ final class Year {
             judge.require(false, Kind.BROKEN, "rule", sentence);
         }
         return new Result(
-                hosts, played, Duration.between(begun, kit.now()), judge.findings(), judge.codes(), kit.log());
+                hosts,
+                played,
+                Duration.between(begun, kit.now()),
+                judge.findings(),
+                judge.codes(),
+                balance.moves(),
+                kit.log());
     }
 
     private void setUp() {
+        migration = Duration.ofSeconds(operator.between(3, 15));
         // The judge is stricter about resets, and names the episode.
         kit.allowExtraResets()
                 .roomFor(ROOM)
                 .withKey(PoolWork.key(0))
-                .migrateLive(Duration.ofSeconds(operator.between(3, 15)))
+                .migrateLive(migration)
                 .eachHost((host, member) -> member.vms(
                                 new SiteHypervisor(host.hypervisor(), site, faults.locked()), Moment.HOST_GIB * 1024L)
-                        .journalListener(judge::onEvent))
+                        .journalListener(event -> {
+                            judge.onEvent(event);
+                            balance.onEvent(event);
+                        }))
                 .every(Duration.ofSeconds(3), this::look)
                 .start()
                 .slowBoots(Duration.ofSeconds(operator.between(30, 90)));
@@ -155,6 +179,9 @@ final class Year {
             poolWork.addVm();
         }
         rest();
+        if (rebalances) {
+            balance.turnOn();
+        }
     }
 
     private void play(Episode episode) {
@@ -167,6 +194,10 @@ final class Year {
         } else {
             judge.begin(episode.name);
             episode.steps.run();
+            if (rebalances && REPAIRS.contains(episode.name)) {
+                operator.awaitRest();
+                balance.awaitShape(kit.now(), migration);
+            }
         }
         rest();
         judge.onRuns(runs.compareWith(operator.member().journal().history()));

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. */
+/**
+ * Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. {@code
+ * -Dliveset.years.rebalance=true} turns automatic rebalancing on.
+ */
 @Tag("slow")
 class YearsTest {
     /** An excuse for a rarer cause than this is not worth having. */
@@ -34,7 +37,7 @@ class YearsTest {
         int clean = 0;
         int episodes = 0;
         for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
-            Year.Result year = new Year(seed).play();
+            Year.Result year = new Year(seed, Boolean.getBoolean("liveset.years.rebalance")).play();
             if (range.length == 1) {
                 year.log().forEach(System.out::println);
             }
@@ -47,12 +50,14 @@ class YearsTest {
             }
             System.out.printf(
                     Locale.ROOT,
-                    "Year %d: %d hosts, %d episodes in %d minutes, %d findings%n",
+                    "Year %d: %d hosts, %d episodes in %d minutes, %d automatic moves, %d findings%n",
                     seed,
                     year.hosts(),
                     year.episodes(),
                     year.length().toMinutes(),
+                    year.automaticMoves(),
                     year.findings().size());
+            year.findings().forEach(finding -> System.out.println("    " + finding));
             years++;
             clean += year.findings().isEmpty() ? 1 : 0;
             episodes += year.episodes();
