@@ -117,7 +117,8 @@ public final class LibvirtWatch implements AutoCloseable {
                         return false;
                     }
                 } else if (directories.contains(directory)) {
-                    domains.add(entry.toString().replaceFirst("\\.(xml|save)$", ""));
+                    // On a full disk, libvirtd gets no further than its temporary file, but the domain has changed.
+                    domains.add(entry.toString().replaceFirst("\\.(xml|xml\\.new|save)$", ""));
                 } else {
                     withPoints.add(directory.getFileName().toString());
                 }

@@ -72,6 +72,12 @@ class WatchesTest {
     }
 
     @Test
+    void shouldNameADomainThatLibvirtHasFailedToSave() throws IOException {
+        Files.delete(Files.createFile(root.resolve("run/libvirt/qemu/db.xml.new")));
+        await(changes -> changes.domains().contains("db"));
+    }
+
+    @Test
     void shouldSayThatAnythingMayHaveChangedWhenADirectoryComesOrIsReplaced() throws IOException {
         assertTrue(watch.changes().isComplete());
         save("etc/libvirt/qemu/autostart/db.xml");
