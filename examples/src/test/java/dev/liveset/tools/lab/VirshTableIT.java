@@ -490,6 +490,24 @@ class VirshTableIT {
     }
 
     @Test
+    void theOverlayOfSavedMemoryStaysEvenIfNoAgentHasSeenTheVmStop() throws Exception {
+        startProtected(disk());
+        virsh("snapshot-create-as VM external --disk-only --diskspec vda,file=@top");
+        awaitMirrored("@top");
+        pair.host(here).close();
+        try {
+            virsh("desc VM --live remembered", "managedsave VM");
+            assertTrue(Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".running")));
+            assertHookRefuses(here, "snapshot-delete VM external");
+        } finally {
+            pair.startAgent(here);
+        }
+
+        pair.host(here).start(vm, PERMIT);
+        assertHas(virsh("desc VM", "domblklist VM"), "remembered", "@top");
+    }
+
+    @Test
     void autostartAndUndefineAreUndoneUntilTheVmIsGivenBack() throws Exception {
         startProtected(disk());
         virsh("autostart VM", "snapshot-create-as VM kept");
