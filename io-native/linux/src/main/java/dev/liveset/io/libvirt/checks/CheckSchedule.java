@@ -44,6 +44,11 @@ final class CheckSchedule {
                 entry.checkedNanos, earlier(entry.dueNanos, entry.checkedNanos + PASSED_NANOS), entry.turnNanos));
     }
 
+    /** Makes the VM's check due. It keeps its turn. */
+    void onChanged(VmId vm, long nowNanos) {
+        entries.computeIfPresent(vm, (any, entry) -> new Entry(entry.checkedNanos, nowNanos, entry.turnNanos));
+    }
+
     void forget(VmId vm) {
         entries.remove(vm);
     }
