@@ -152,6 +152,18 @@ class AutoRebalanceTest {
     }
 
     @Test
+    void shouldNotTakeARestartForAPlacement() {
+        start("out", 8, "h1", "stays-put=yes");
+        start("restarted", 8, "h1");
+        turnOn();
+        pool.play("call-time 3000");
+        done(operations().restart(vms.get("restarted")).done());
+        minutes(8);
+
+        assertEquals(List.of("restarted"), tried);
+    }
+
+    @Test
     void shouldLeaveAPausedVmAloneUntilItIsResumed() {
         migrateLive(5);
         start("out", 8, "h1", "stays-put=yes");
