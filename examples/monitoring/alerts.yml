@@ -33,10 +33,8 @@ groups:
           action: "Scrape all hosts of the pool. To check the pool now, run this on another host: liveset status"
       - alert: LivesetHostMissing
         expr: |
-          min by (pool) (
-            (liveset_hosts - liveset_hosts_online - (liveset_planned_hosts_out or 0 * liveset_hosts))
-            and liveset_online == 1
-          ) > 0
+          min by (pool) ((liveset_hosts - liveset_hosts_online - (liveset_planned_hosts_out or 0 * liveset_hosts))
+            and liveset_online == 1) > 0
         for: 1m
         annotations:
           summary: "{{ $value }} hosts of pool {{ $labels.pool }} have failed, or have been out for more than an hour."
@@ -56,10 +54,8 @@ groups:
           action: "Check that the hosts can reach the statefile and each other."
       - alert: LivesetVmDown
         expr: |
-          max by (pool) (
-            (liveset_vms{state="waits"} - ignoring (state) (liveset_planned_vms_waiting or 0 * liveset_online))
-            and liveset_online == 1
-          ) > 0
+          max by (pool) ((liveset_vms{state="waits"} - ignoring (state) (liveset_planned_vms_waiting or 0 * liveset_online))
+            and liveset_online == 1) > 0
         for: 2m
         annotations:
           summary: "{{ $value }} VMs of pool {{ $labels.pool }} are down."
