@@ -62,11 +62,12 @@ record Library(String folder, ModuleDescriptor descriptor) {
         return Path.of("..", folder, "target/classes");
     }
 
-    /** The packages that an application can use, without those that only our own modules share. */
+    /** The packages that an application can use, by name, without those that only our own modules share. */
     List<String> exports() {
         return descriptor.exports().stream()
                 .filter(export -> !export.isQualified())
                 .map(ModuleDescriptor.Exports::source)
+                .sorted()
                 .toList();
     }
 
