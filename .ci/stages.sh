@@ -1,4 +1,5 @@
 # Part of .ci/run: what each stage runs. The stage NAME:PART calls the function stage_NAME with PART as its argument.
+# ".ci/run help" prints the first line of the comment above each such function.
 
 readonly CHANGE_STAGES=(quick lint simulations planted libraries processes libvirt takeovers jdk25 machines)
 
@@ -57,10 +58,13 @@ its_of() { slow_its -pl examples -am -Dfailsafe.includes="$1" "${@:2}"; }
 
 simulate() { bounded "$JAVA_HOME/bin/java" -XX:+UseParallelGC -jar examples/target/liveset.jar simulate "$@"; }
 
+# Builds the jars. It runs before the other stages, and is not one to choose.
 stage_build() { maven -q -DskipTests -Pkubernetes package; }
 
+# The tests without a tag: mvn -q verify.
 stage_quick() { maven -q verify; }
 
+# The formatter, Error Prone and the compiler's warnings.
 # In a copy, so that every file is compiled, and no class changes under another stage.
 stage_lint() (
     # A quiet Maven would hide the warnings that fail the build. Error Prone runs long enough for the optimizing compiler.
@@ -73,17 +77,21 @@ stage_lint() (
         cd "$copy" && maven -q verify -Plint -DskipTests -T1
 )
 
+# Scenarios, regression scripts, 5 % of the seeds, and samples of the matrix, sweep and models.
 stage_simulations() {
     slow_tests -pl core/sim -am -Dsurefire.includes="$SIMULATIONS" -DforkCount=1 -DexcludedGroups=planted
 }
 
+# Planted bugs, and the traces that are checked against the models.
 # Each bug loads all classes again, so the optimizing compiler would start over each time.
 stage_planted() {
     tags="planted & ($tags)" slow_tests -pl core/sim -am -Dsurefire.includes="$SIMULATIONS" -DforkCount=1 "$QUICK_JIT"
 }
 
+# Tests with real threads, a keeper, etcd or a browser.
 stage_libraries() { slow_tests -Dsurefire.excludes="$SIMULATIONS,$DRIVERS,$LARGE" -DforkCount=3 "$QUICK_JIT"; }
 
+# Real daemons: failovers, the operator's guide, xapi, a short soak, and the upgrade.
 stage_processes() {
     local released
     released=$(.ci/released-jar) &&
@@ -91,12 +99,15 @@ stage_processes() {
             -Dfailsafe.excludes="$LIBVIRT,$TAKEOVERS,$STORAGE,$ENDURANCE,$BUSY"
 }
 
+# Real libvirt daemons, with their disks, recipes and random days.
 stage_libvirt() { its_of "$LIBVIRT" -Dit.forks=2; }
 
+# Restarts of a daemon under systemd.
 # One at a time: a JVM that shares two cores with the daemons of other tests can start too late.
 stage_takeovers() { its_of "$TAKEOVERS"; }
 
-# A change tests only the codec, which chooses its memory access by the JDK. It gets no flag that would change that.
+# The codec on JDK 25. A release adds all quick tests, and the slow ones that depend on the JDK.
+# The codec chooses its memory access by the JDK. It gets no flag that would change that.
 stage_jdk25() {
     local jvm=("-Djvm=$newer_jdk/bin/java" -Dtest.options=)
     if [[ -z $newer_jdk ]]; then
@@ -115,6 +126,7 @@ scenarios() {
     maven -q verify -Pe2e,built -pl examples -am -Dgroups="$tags" -Dit.test="$1E2E" -Dfailsafe.failIfNoSpecifiedTests=false
 }
 
+# A power cut on emulated machines, and persistent reservations. A release has all scenarios.
 stage_machines() {
     if [[ $stage == *:* ]]; then
         scenarios "$1"
@@ -123,15 +135,16 @@ stage_machines() {
     fi
 }
 
+# The fire drill, persistent reservations, and the clients of Ceph and NFS on a real kernel.
 stage_drivers() {
     slow_tests -pl examples -am -Dsurefire.includes="$DRIVERS" -Djunit.jupiter.execution.parallel.enabled=true "$QUICK_JIT"
 }
 
-# Only the release check runs the stages below.
-
+# Every configuration of the models.
 stage_models() { bounded core/models/check all; }
 
-# The tests that share the budget of the class Campaign, with all their seeds. The part is a range of initials.
+# All seeds of the tests that use the class Campaign. Other random tests keep their defaults.
+# The part is a range of initials.
 stage_seeds() {
     local classes
     classes=$(LC_ALL=C grep -rlE 'Campaign\.(play|seeds|share)' core/sim/src/test/java --include="[$1]*Test.java" |
@@ -140,13 +153,16 @@ stage_seeds() {
         -Dliveset.sim.percent=100
 }
 
+# Every pair of an operation and a fault.
 stage_matrix() { simulate --pairs "$1/*"; }
 
+# Every degree of each fault.
 stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.java' -Dliveset.sweep="$1/*"; }
 
 # Each version has seeds of its own, and a repeated stage plays the same ones again.
 first_seed() { echo $(($(version | cksum | cut -d' ' -f1) % 100000 * 10000)); }
 
+# Patch nights: 300 quiet, 300 with a host's death, 300 against plans, 100 with a damaged host.
 stage_nights() {
     local first method count=300
     first=$(first_seed)
@@ -160,6 +176,7 @@ stage_nights() {
         -Dliveset.nights="$((first + 1))-$((first + count))"
 }
 
+# Simulated years of a pool's life.
 stage_years() {
     local first
     first=$(first_seed)
@@ -167,8 +184,10 @@ stage_years() {
         -Dliveset.years=$((first + ${1%-*}))-$((first + ${1#*-})) "${@:2}"
 }
 
+# Years with automatic rebalancing.
 stage_rebalancing() { stage_years "$1" -Dliveset.years.rebalance=true; }
 
+# 1,000 random schedules under each policy, and 20 on 16 full hosts.
 stage_campaign() {
     local all=(--seed "$(first_seed)" --other-hands --strange-hosts --successors --changes --operations --guest-faults
         --sick-parts --remounts --allow-rare)
@@ -178,24 +197,32 @@ stage_campaign() {
     esac
 }
 
+# Random days of virsh commands, chores and faults, on two libvirt daemons without shared locks.
 stage_days() {
     local first
     first=$(first_seed)
     its_of '**/RandomDaysIT.java' -Dliveset.days=$((first + ${1%-*}))-$((first + ${1#*-}))
 }
 
+# 50 rounds in which three daemons get random commands and are killed.
 stage_soak() { its_of '**/SoakIT.java' -Dliveset.soak.rounds=50 -Dliveset.soak.seed="$(first_seed)"; }
 
+# Looks for leaks in a daemon that stays up for an hour among 200 VMs, clients and failovers.
 stage_endurance() { its_of "$ENDURANCE"; }
 
+# Restarts and kills a daemon beside six busy loops for each processor.
 stage_busy() { its_of "$BUSY"; }
 
+# Failovers on Ceph, NBD and etcd.
 stage_storage() { its_of "$STORAGE"; }
 
+# A failover among 32 real members on a slow disk.
 stage_large() { slow_tests -pl core/member -am -Dsurefire.includes="$LARGE"; }
 
+# Two emulated Xen hosts.
 stage_xen() { scenarios 'Xen*'; }
 
+# The operator's guide on emulated Debian machines. See examples/debian/run help.
 # The machines are stopped after a failure too, because the next stage needs the cores. Their last words go into the log.
 stage_debian() (
     if [[ $1 == iscsi ]]; then
