@@ -7,13 +7,8 @@ final class BenchmarkPools {
 
     private BenchmarkPools() {}
 
-    /**
-     * Returns a pool of 256 GiB hosts, about 70% full of protected VMs.
-     *
-     * @param sizes {@code odd} for arbitrary numbers of MiB, nearly all different; {@code powers} for powers of two;
-     *     {@code flavours} for about twenty sizes that do not divide each other
-     */
-    static PlannerPool pool(int hosts, int vms, String sizes) {
+    /** Returns a pool of 256 GiB hosts, about 70% full of protected VMs, whose sizes do not all divide each other. */
+    static PlannerPool pool(int hosts, int vms) {
         Random random = new Random(64);
         long[] free = new long[hosts];
         long capacity = 262_144;
@@ -24,11 +19,7 @@ final class BenchmarkPools {
         for (int v = 0; v < vms; v++) {
             double skewed = mean * -Math.log(1 - random.nextDouble());
             long wanted = Math.max(64, Math.min(capacity / 4, (long) skewed));
-            mib[v] = switch (sizes) {
-                case "powers" -> Long.highestOneBit(wanted);
-                case "flavours" -> Math.max(512, wanted / 768 * 768);
-                default -> wanted;
-            };
+            mib[v] = Math.max(512, wanted / 768 * 768);
             int host = random.nextInt(hosts);
             for (int tries = 0; free[host] < mib[v]; tries++) {
                 host = (host + 1) % hosts;

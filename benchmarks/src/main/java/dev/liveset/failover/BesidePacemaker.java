@@ -25,7 +25,7 @@ final class BesidePacemaker {
     private static final int PLANS = 201;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private static final PlannerPool POOL = BenchmarkPools.pool(HOSTS, VMS, "flavours");
+    private static final PlannerPool POOL = BenchmarkPools.pool(HOSTS, VMS);
     private static final long LOST_VMS =
             IntStream.range(0, VMS).filter(vm -> POOL.vm(vm).host() >= LEFT).count();
 

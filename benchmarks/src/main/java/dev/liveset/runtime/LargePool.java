@@ -30,9 +30,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Measures commands, a mass restart and an import in a {@link VirtualPool}. The arguments are the number of hosts, the
- * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart}, {@code maintenance}, {@code import}, {@code admission},
- * {@code key} (sign with a pool key) and {@code record} (the master and one member record their input).
+ * Measures commands, a mass restart and a maintenance in a {@link VirtualPool}. The arguments are the number of hosts, the
+ * numbers of VMs with commas between them, and any of the words {@code commands}, {@code restart},
+ * {@code maintenance}, {@code admission}, {@code key} (sign with a pool key) and {@code record} (the master and one
+ * member record their input).
  */
 final class LargePool {
     private static final int WARM_UP_COMMANDS = 6;
@@ -45,14 +46,14 @@ final class LargePool {
     private final VirtualPool pool;
     private final MeasuredHost master;
 
-    private LargePool(int hosts, int vmCount, boolean isEmpty, List<String> words, Path recordings) throws IOException {
+    private LargePool(int hosts, int vmCount, List<String> words, Path recordings) throws IOException {
         Random random = new Random(39);
         for (int vm = 0; vm < vmCount; vm++) {
             VmId id = new VmId(random.nextLong(), random.nextLong());
             vms.add(VmRecord.agile(id, "vm" + vm, 512L * (1 + random.nextInt(24)), VmRecord.Protection.RESTART));
         }
         // As after a power cut of the whole pool, each VM returns to the host on which it last ran.
-        List<VmRecord> first = IntStream.range(0, isEmpty ? 0 : vmCount)
+        List<VmRecord> first = IntStream.range(0, vmCount)
                 .mapToObj(vm -> vms.get(vm)
                         .withDesired(true)
                         .withAssignment(new Permit(Permit.epoch(1, 0), vm + 1, vm % hosts, 1)))
@@ -228,24 +229,6 @@ final class LargePool {
                 VmRecord.agile(vm.vm(), vm.name(), memoryMib, vm.protection()), Set.of(VmSetting.MEMORY));
     }
 
-    private void importAll() {
-        resetLongest();
-        long beganNanos = pool.nowNanos();
-        submitInBatches(vms.stream().map(PoolCommand.DefineVm::new).toList());
-        print("import, all defined: %.1f s", (pool.nowNanos() - beganNanos) / 1e9);
-        submitInBatches(
-                vms.stream().map(vm -> new PoolCommand.StartVm(vm.vm(), -1)).toList());
-        awaitRunning(vms.size());
-        print("import, all running: %.1f s", (pool.nowNanos() - beganNanos) / 1e9);
-        printLongest("the import");
-    }
-
-    private void submitInBatches(List<? extends PoolCommand> commands) {
-        for (int from = 0; from < commands.size(); from += IMPORT_BATCH) {
-            submit(commands.subList(from, Math.min(commands.size(), from + IMPORT_BATCH)));
-        }
-    }
-
     private void resetLongest() {
         for (MeasuredHost host : pool.hosts) {
             host.longestStepNanos = 0;
@@ -275,14 +258,10 @@ final class LargePool {
         List<String> words = List.of(arguments);
         Path recordings = Files.createTempDirectory("large-pool");
         for (String vmCount : arguments[1].split(",", -1)) {
-            boolean imports = words.contains("import");
             LargePool run = new LargePool(
-                    Integer.parseInt(arguments[0]), Integer.parseInt(vmCount), imports, words, recordings);
+                    Integer.parseInt(arguments[0]), Integer.parseInt(vmCount), words, recordings);
             if (words.contains("record")) {
                 run.startNewFile(recordings);
-            }
-            if (imports) {
-                run.importAll();
             }
             if (words.contains("admission")) {
                 run.admission();

@@ -3,6 +3,9 @@ package dev.liveset.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,9 +46,10 @@ class MeasuredPoolsTest {
     }
 
     @Test
-    void shouldNeverBeBelowTheOthersAnswers() {
+    void shouldNeverBeBelowTheOthersAnswers() throws IOException {
         Map<String, String[]> answers = answers();
         Map<Integer, int[]> sums = new TreeMap<>();
+        Map<Integer, int[]> published = new TreeMap<>();
         int small = 0;
         int missed = 0;
         for (String line : PlannerData.lines("instances.jsonl")) {
@@ -72,6 +76,11 @@ class MeasuredPoolsTest {
                 sum[1] += promise.sequential().promised();
                 sum[2] += Integer.parseInt(answer[PROVEN_SIMULTANEOUS]);
                 sum[3] += Integer.parseInt(answer[PROVEN_SEQUENTIAL]);
+                int[] row = published.computeIfAbsent(pool.hostCount(), k -> new int[4]);
+                row[0] += Integer.parseInt(answer[OTHER_PLANNER]);
+                row[1] += promise.simultaneous().promised();
+                row[2] += promise.tolerate();
+                row[3] += promise.upperBound();
             }
         }
         assertTrue(missed * 200 <= small, missed + " of " + small + " small pools are not answered exactly");
@@ -79,5 +88,15 @@ class MeasuredPoolsTest {
             assertTrue(sum[0] >= sum[2], () -> "simultaneous, " + hosts + " hosts");
             assertTrue(sum[1] >= sum[3], () -> "sequential, " + hosts + " hosts");
         });
+        assertPublished(published);
+    }
+
+    private static void assertPublished(Map<Integer, int[]> rows) throws IOException {
+        StringBuilder table = new StringBuilder();
+        rows.forEach((hosts, row) -> table.append("| %s | %s | %s | %s | %s |\n"
+                .formatted(hosts, row[0], row[1], row[2], row[3])));
+        assertTrue(
+                Files.readString(Path.of("../../benchmarks/README.md")).contains(table),
+                () -> "The benchmarks' table of tolerated failures should be:\n" + table);
     }
 }
