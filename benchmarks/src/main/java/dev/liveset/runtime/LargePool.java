@@ -258,8 +258,7 @@ final class LargePool {
         List<String> words = List.of(arguments);
         Path recordings = Files.createTempDirectory("large-pool");
         for (String vmCount : arguments[1].split(",", -1)) {
-            LargePool run = new LargePool(
-                    Integer.parseInt(arguments[0]), Integer.parseInt(vmCount), words, recordings);
+            LargePool run = new LargePool(Integer.parseInt(arguments[0]), Integer.parseInt(vmCount), words, recordings);
             if (words.contains("record")) {
                 run.startNewFile(recordings);
             }

@@ -93,8 +93,8 @@ class MeasuredPoolsTest {
 
     private static void assertPublished(Map<Integer, int[]> rows) throws IOException {
         StringBuilder table = new StringBuilder();
-        rows.forEach((hosts, row) -> table.append("| %s | %s | %s | %s | %s |\n"
-                .formatted(hosts, row[0], row[1], row[2], row[3])));
+        rows.forEach((hosts, row) ->
+                table.append("| %s | %s | %s | %s | %s |\n".formatted(hosts, row[0], row[1], row[2], row[3])));
         assertTrue(
                 Files.readString(Path.of("../../benchmarks/README.md")).contains(table),
                 () -> "The benchmarks' table of tolerated failures should be:\n" + table);
