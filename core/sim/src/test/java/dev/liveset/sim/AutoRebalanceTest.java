@@ -20,6 +20,7 @@ import dev.liveset.sim.faults.SimAction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,9 +49,7 @@ class AutoRebalanceTest {
     /** The VM of each migration that was tried. */
     private final List<String> tried = new ArrayList<>();
 
-    private TestPool pool = TestPool.of(3)
-            .asShipped()
-            .eachHost((host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), 65_536));
+    private TestPool pool = checkingMoves(3);
 
     @AfterEach
     void close() {
@@ -377,6 +376,37 @@ class AutoRebalanceTest {
         assertEquals(4, tried.size());
     }
 
+    /** The VM "roving" leaves h1 for the balance, and a second round would gather its group there. */
+    @Test
+    void shouldSendAVmBackOnlyAfterSomethingElseHasChanged() {
+        pool.close();
+        pool = checkingMoves(4);
+        start("roving", 16, "h1", "together=1");
+        start("a", 8, "h1", "group=1");
+        start("b", 4, "h1", "prefer=h2");
+        start("c", 4, "h1", "together=1", "prefer=h1");
+        start("d", 4, "h2", "prefer=h3");
+        start("e", 16, "h2");
+        start("f", 4, "h2", "together=1", "group=1");
+        start("g", 16, "h2", "prefer=h1");
+        start("h", 8, "h3");
+        start("i", 4, "h4");
+        start("j", 8, "h4");
+        start("k", 4, "h4", "group=1", "prefer=h2");
+        start("l", 8, "h4");
+        start("m", 4, "h4");
+        turnOn();
+        minutes(14);
+        changeMaster();
+        minutes(8);
+        assertEquals(1, Collections.frequency(tried, "roving"), tried.toString());
+        assertNotEquals("h1", pool.hostOf(vms.get("roving")).orElseThrow().name());
+
+        done(operations().setVm(vms.get("roving"), Map.of("prefer", "h1")));
+        minutes(8);
+        assertEquals("h1", pool.hostOf(vms.get("roving")).orElseThrow().name());
+    }
+
     @Test
     void shouldRestWhileHaIsOff() {
         leaveEmpty();
@@ -446,6 +476,12 @@ class AutoRebalanceTest {
         assertTrue(view().vm("out").orElseThrow().spec().staysPut());
         assertTrue(export.contains("stays-put=yes") && export.contains("rebalance=auto"), export);
         assertFalse(export.contains("left-alone") || export.contains("failing"), export);
+    }
+
+    private TestPool checkingMoves(int hosts) {
+        return TestPool.of(hosts)
+                .asShipped()
+                .eachHost((host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), 65_536));
     }
 
     private void checkMove(VmMove move) throws IOException {

@@ -25,7 +25,9 @@ public enum VmNote {
     /** The VM is moving in the present round of automatic rebalancing, or has done so. */
     REBALANCED(AutoMoves.NOTE),
     /** The minutes for which automatic rebalancing leaves the VM alone. */
-    LEFT_ALONE("left-alone");
+    LEFT_ALONE("left-alone"),
+    /** The hosts from which automatic rebalancing has taken the VM. */
+    DEPARTED("departed");
 
     private final String prefix;
 
