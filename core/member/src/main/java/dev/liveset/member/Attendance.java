@@ -15,15 +15,17 @@ final class Attendance {
      * This host's present stay in the pool.
      *
      * @param formerMillis when the stay before it ended; 0 if unknown
+     * @param farewellMillis when this host last heard another announce its reset while out of the pool; 0 if never
      * @param met the hosts that have been in the liveset during this stay
      */
-    record Stay(long formerMillis, long begunMillis, long met) {}
+    record Stay(long formerMillis, long farewellMillis, long begunMillis, long met) {}
 
     private final MemberWorld world;
     private final StateFiles files;
     private final Chore saving;
     private volatile long lastMillis;
     private long savedNanos;
+    private long farewellMillis;
 
     /** Null between two stays. */
     private Stay stay;
@@ -39,9 +41,9 @@ final class Attendance {
     synchronized Stay onOnline(long liveset) {
         long now = world.wallClockMillis();
         if (stay == null) {
-            stay = new Stay(lastMillis == 0 ? load() : lastMillis, now, liveset);
+            stay = new Stay(lastMillis == 0 ? load() : lastMillis, farewellMillis, now, liveset);
         } else if (!HostSet.isSubset(liveset, stay.met)) {
-            stay = new Stay(stay.formerMillis, stay.begunMillis, stay.met | liveset);
+            stay = new Stay(stay.formerMillis, stay.farewellMillis, stay.begunMillis, stay.met | liveset);
         }
         lastMillis = now;
         if (world.nanoTime() - savedNanos >= SAVE_NANOS) {
@@ -49,6 +51,11 @@ final class Attendance {
             saving.request();
         }
         return stay;
+    }
+
+    /** Notes that another host announces its reset, which shows that it has run until now. */
+    synchronized void onFarewell() {
+        farewellMillis = stay == null ? world.wallClockMillis() : farewellMillis;
     }
 
     synchronized void onOffline() {

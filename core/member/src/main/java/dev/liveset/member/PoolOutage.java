@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.Words;
 import dev.liveset.member.journal.JournalEntry;
@@ -19,9 +20,10 @@ import java.util.stream.Stream;
 /**
  * An unplanned time in which no host was in the pool, so that none could record a failure. The next master finds it. Pure.
  *
- * @param fromMillis when a host was last known to be in the pool; {@code untilMillis} if the clocks do not tell
+ * @param fromMillis when a host was last known to be in the pool; {@link #untilMillis} if the clocks do not tell
+ * @param stay this host's present stay in the pool, which has ended the outage
  */
-record PoolOutage(long fromMillis, long untilMillis) {
+record PoolOutage(long fromMillis, Attendance.Stay stay) {
     /** The outage is over when it is found, so it is a problem only for a moment. */
     private static final long SHOWN_MILLIS = 60_000;
 
@@ -88,9 +90,23 @@ record PoolOutage(long fromMillis, long untilMillis) {
                                 .filter(state -> state.get(Field.OWNER).isEmpty())
                                 .map(JournalEntry::millis))
                 .filter(millis -> millis <= stay.begunMillis()) // Another host's clock may be ahead.
-                .reduce(stay.formerMillis(), Math::max);
-        return Optional.of(new PoolOutage(
-                from == 0 ? stay.begunMillis() : Math.min(from, stay.begunMillis()), stay.begunMillis()));
+                .reduce(Math.max(stay.formerMillis(), stay.farewellMillis()), Math::max);
+        return Optional.of(new PoolOutage(from == 0 ? stay.begunMillis() : Math.min(from, stay.begunMillis()), stay));
+    }
+
+    long untilMillis() {
+        return stay.begunMillis();
+    }
+
+    /** Returns the entry for a member whose end nobody has recorded. */
+    JournalEntry endOf(HostConfig host, boolean isThisHost) {
+        // This host has booted again before the last member's end, so it knows that it did not go down with that one.
+        boolean wasEarlier = isThisHost && stay.formerMillis() != 0 && stay.farewellMillis() > stay.formerMillis();
+        return JournalEntry.of(
+                        JournalEvent.Type.HOST_FAILED,
+                        wasEarlier ? stay.formerMillis() : fromMillis,
+                        host.name() + (wasEarlier ? " went down." : " went down with the whole pool."))
+                .about(host);
     }
 
     /** Without watchdogs, all processes can restart while their machines keep running. */
@@ -116,13 +132,13 @@ record PoolOutage(long fromMillis, long untilMillis) {
 
     /** @param lastJoin tells outages apart, and is the same for two masters that find one in turn */
     Problem problem(long lastJoin) {
-        String span = fromMillis == untilMillis
+        String span = fromMillis == untilMillis()
                 ? "until "
-                : "for up to " + roundedUp(untilMillis - fromMillis) + ", between "
+                : "for up to " + roundedUp(untilMillis() - fromMillis) + ", between "
                         + TIME.format(Instant.ofEpochMilli(fromMillis)) + " and ";
         return Problem.of(
                         Problem.Code.POOL_WAS_DOWN,
-                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis))
+                        "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis()))
                                 + " UTC by the hosts' clocks.",
                         "Check the power, the network and the storage that the hosts share.")
                 .about("down " + lastJoin, "", null, null)

@@ -188,6 +188,13 @@ class PairMatrixTest {
                 // A host's last sign of life is long before its end.
                 "2/xenserver/pool/ha-is-off/daemon-hang:h2/+0",
                 "2/xenserver/pool/reboot:h1/storage-path:h2/+10",
+                // Only a host that is still starting hears the last member announce its reset.
+                "2/xenserver/pool/power-on:h2/storage-path:h1/-14",
+                // Another tool migrates a VM to a host that cannot tell anybody before it is reset.
+                "2/xenserver/pool/migrate-by-hand:h2/cable:h2/-2",
+                "2/xenserver/pool/migrate-by-hand:h2/switch-hang/-2",
+                // A host crashes when the others have heard that it suspends, but its agent has not ended yet.
+                "2/xenserver/pool/suspend:h1/crash:h1/+0.3",
             })
     void answersTruthfully(String pair) {
         new PairReport(List.of(MATRIX.play(Pair.parse(pair), log -> {})), Limit.table(), List.of()).check();

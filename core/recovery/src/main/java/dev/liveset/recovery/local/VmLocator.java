@@ -71,13 +71,30 @@ public final class VmLocator {
     /** Fencing a host does not stop a VM that another tool has moved there and then onward. */
     private int lostHostThatPassedItOn(LocalClaim claim, RecoveryView view) {
         for (int host = 0; host < settings.hostCount(); host++) {
-            Claim there =
-                    isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyClaim(host, claim.vm) : null;
+            Claim there = claimIfLost(host, claim, view);
             if (there != null && there.permit().epoch() == 0 && there.migration() != Claim.Migration.NONE) {
                 return host;
             }
         }
         return NOWHERE;
+    }
+
+    /** Returns the permit under which a lost host had found the missing VM, or null if none is known to have had it. */
+    Permit foundByLostHost(LocalClaim claim, RecoveryView view) {
+        if (!claim.presence.isMissing() || claim.presence.hasEndedHere()) {
+            return null;
+        }
+        for (int host = 0; host < settings.hostCount(); host++) {
+            Claim there = claimIfLost(host, claim, view);
+            if (there != null && there.permit().epoch() == 0 && there.state() == ClaimState.RUNNING) {
+                return there.permit();
+            }
+        }
+        return null;
+    }
+
+    private Claim claimIfLost(int host, LocalClaim claim, RecoveryView view) {
+        return isLostSince(host, claim.presence.sinceNanos(), view) ? regionCache.anyClaim(host, claim.vm) : null;
     }
 
     /** Returns the member to which another tool has migrated a VM, {@link #OUTSIDE} or {@link #UNKNOWN}. */

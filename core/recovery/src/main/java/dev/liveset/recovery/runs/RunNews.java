@@ -27,7 +27,7 @@ public record RunNews(VmId vm, Kind kind, Permit permit, long boot, PoolTable ta
         STARTED_AFTER_END_IN_MIGRATION,
         /** The VM runs here although this host has not started it. */
         ARRIVED,
-        /** This host's call to migrate the VM has succeeded. */
+        /** This host's call to migrate the VM has succeeded, or a host that is lost had found the VM. */
         SENT,
         /** This host has stopped the VM as the pool had ordered. */
         SHUT_DOWN,
