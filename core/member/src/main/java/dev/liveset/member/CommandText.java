@@ -11,6 +11,7 @@ import dev.liveset.recovery.Operation;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.settings.Notation;
 import dev.liveset.recovery.settings.Protect;
 import dev.liveset.recovery.settings.VmFields;
@@ -49,7 +50,10 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         } else if (operation instanceof Operation.EditHost edit) {
             return ofHost("set %s " + attributes(edit.changes()), edit.host());
         } else if (operation instanceof Operation.EditPool edit) {
-            return of("set " + attributes(edit.changes()));
+            return of(
+                    edit.changes().equals(AutoMoves.PAUSE)
+                            ? "pause automatic rebalancing"
+                            : "set " + attributes(edit.changes()));
         } else if (operation instanceof Operation.RemoveVm remove) {
             return ofVm("remove ", remove.vm(), "");
         } else if (operation instanceof Operation.StartVm start) {

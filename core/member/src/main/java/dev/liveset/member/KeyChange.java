@@ -41,8 +41,9 @@ public final class KeyChange {
         Stage stage(String host) throws IOException, InterruptedException;
 
         /**
-         * Waits until the host has no {@link Member#restartRisks}, stores {@link KeyChange#keysAt} there,
-         * {@linkplain Member#handOver restarts} its member with them, and waits until that has joined.
+         * {@linkplain PoolOperations#pauseRebalancing Pauses rebalancing}, waits until the host has no
+         * {@link Member#restartRisks}, stores {@link KeyChange#keysAt} there, {@linkplain Member#handOver restarts} its
+         * member with them, and waits until that has joined.
          */
         void advance(String host, Stage stage) throws IOException, InterruptedException;
 

@@ -74,6 +74,8 @@ interface Operations {
 
     CompletableFuture<CommandResult> rebalance(RebalancePlan plan);
 
+    CompletableFuture<CommandResult> pauseRebalancing();
+
     CompletableFuture<String> export();
 
     CompletableFuture<CommandResult> restore(List<String> lines);

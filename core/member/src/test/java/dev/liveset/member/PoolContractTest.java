@@ -221,6 +221,7 @@ class PoolContractTest {
         operations.setPool("tolerate", "0").join().orThrow();
         operations.admissionControl(false).join().orThrow();
         operations.rebalance(operations.planRebalance().join()).join().orThrow();
+        operations.pauseRebalancing().join().orThrow();
         operations.restore(operations.export().join().lines().toList()).join().orThrow();
         assertFalse(operations.isPoolOff().join());
         assertEquals(List.of(), pool.view().join().host(second.id).orElseThrow().unmovableVms());

@@ -49,6 +49,7 @@ final class TestKeyChange implements KeyChange.Hosts {
     @Override
     public void advance(String name, KeyChange.Stage stage) {
         TestHost host = pool.host(name);
+        await(member(name).operations().pauseRebalancing()); // If that fails, the risks say why.
         awaitNoRisk(name);
         host.storeKeys(change.keysAt(stage, host.keys()));
         await(member(name).handOver());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
@@ -408,6 +409,50 @@ class AutoRebalanceTest {
     }
 
     @Test
+    void shouldLetAKeyChangeThroughAndThenGoOn() {
+        pool.close();
+        pool = TestPool.of(3).asShipped().withKey(key(1)).migrateLive(Duration.ofSeconds(150));
+        leaveEmpty();
+        turnOn();
+        pool.runUntil(() -> migrating() == 1, Duration.ofMinutes(7));
+
+        pool.changeKey(key(2));
+
+        minutes(10);
+        assertEquals(1, counts().get(2));
+        assertEquals(0, migrating());
+        assertFalse(pool.await(operations().export()).contains("pause"));
+        minutes(20);
+        assertEquals(List.of(2, 2, 2), counts());
+    }
+
+    @Test
+    void shouldCountAPauseFromTheEndOfALongMigration() {
+        migrateLive(21 * 60);
+        leaveEmpty();
+        turnOn();
+        pool.runUntil(() -> migrating() == 1, Duration.ofMinutes(7));
+
+        CompletableFuture<CommandResult> paused = operations().pauseRebalancing();
+        pool.runUntil(paused::isDone, Duration.ofMinutes(22));
+
+        done(paused);
+        minutes(10);
+        assertEquals(1, counts().get(2));
+        assertEquals(0, migrating());
+    }
+
+    @Test
+    void shouldStoreNoPauseWhileTheSettingIsOff() {
+        leaveEmpty();
+        long sequence = member().host().status().table().sequence();
+
+        done(operations().pauseRebalancing());
+
+        assertEquals(sequence, member().host().status().table().sequence());
+    }
+
+    @Test
     void shouldRestWhileHaIsOff() {
         leaveEmpty();
         done(operations().setPool("ha", "no"));
@@ -482,6 +527,10 @@ class AutoRebalanceTest {
         return TestPool.of(hosts)
                 .asShipped()
                 .eachHost((host, member) -> member.vms(new MigratingHypervisor(host, this::checkMove), 65_536));
+    }
+
+    private static PoolKeys key(int digit) {
+        return PoolKeys.parse(Integer.toString(digit).repeat(64));
     }
 
     private void checkMove(VmMove move) throws IOException {

@@ -8,6 +8,7 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
@@ -37,6 +38,7 @@ final class AttributeCheck {
             boolean isKnown = attribute != null
                     || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
                     || scope == Attribute.Scope.VM && key.equals(Attributes.ANYWAY)
+                    || scope == Attribute.Scope.POOL && key.equals(AutoMoves.PAUSE_NOTE)
                     || Attributes.settingKeys(scope).contains(key);
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "

@@ -63,6 +63,7 @@ public final class HostRestartCommand implements Callable<Integer> {
                     "The daemon (process " + former + ") was not started by the systemd unit " + UNIT
                             + ". Use --by COMMAND to give the command that restarts it.");
         }
+        host.pauseRebalancing();
         Reply check = host.reply("host", Handover.CHECK);
         boolean isOff = Files.exists(host.directory().resolve(StatePaths.OFF))
                 || host.reply("host", "staying-out").code() == 0;

@@ -221,6 +221,15 @@ public final class RunningHost {
         }
     }
 
+    /** Prepares the restart of a daemon. A failure, as of an older release, is left to the checks that follow. */
+    void pauseRebalancing() {
+        try {
+            withProgress(List.of("pool", "pause-rebalancing"));
+        } catch (LivesetException e) {
+            // Those checks wait for a daemon that does not answer, or report it.
+        }
+    }
+
     boolean isIn() {
         return reply("status").code() == 0;
     }

@@ -161,6 +161,7 @@ public enum Verb {
     POOL_OFF(Needs.POOL, "pool off", ""),
     POOL_ON(Needs.POOL, "pool on", ""),
     POOL_WAITING(Needs.POOL, "pool waiting", ""),
+    POOL_PAUSE_REBALANCING(Needs.VMS, "pool pause-rebalancing", ""),
     PROGRESS(Needs.NOTHING, "progress", "", "task-list"),
     EVENTS(Needs.NOTHING, "events [--wait] [CURSOR]...", ""),
     VM_ID(Needs.VMS, "vm id VM", ""),
