@@ -5,19 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Reason;
-import dev.liveset.member.PoolOperations;
 import dev.liveset.member.RestartRisk;
-import dev.liveset.recovery.CommandResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,13 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades, shutdowns and restores end where they began. The pool has three hosts with 64 GiB each. */
 @Tag("slow")
-class ChoresTest {
-    private final Map<String, UUID> vms = new LinkedHashMap<>();
-    private TestPool pool = newPool();
+class ChoresTest extends PoolFixture {
 
-    @AfterEach
-    void close() {
-        pool.close();
+    @BeforeEach
+    void begin() {
+        pool = newPool();
     }
 
     @Test
@@ -138,20 +130,6 @@ class ChoresTest {
         pool.play("switch-off h1", "2 switch-off h2", "4 switch-off h3").run(Duration.ofMinutes(2));
     }
 
-    private void start(String name, int gib, String host, String... settings) {
-        UUID vm = new UUID(7, vms.size() + 1);
-        vms.put(name, vm);
-        done(operations()
-                .add(
-                        vm,
-                        name,
-                        gib * 1024L,
-                        Stream.of(settings)
-                                .map(setting -> setting.split("=", 2))
-                                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]))));
-        done(operations().start(vm, pool.host(host).id()).done());
-    }
-
     private List<RestartRisk> risks(String host) {
         pool.run(Duration.ofSeconds(10));
         return pool.await(pool.member("h2").restartRisks(pool.host(host).id()));
@@ -162,13 +140,5 @@ class ChoresTest {
         vms.forEach((name, vm) ->
                 layout.put(name, pool.hostOf(vm).map(TestHost::name).orElse("down")));
         return layout;
-    }
-
-    private PoolOperations operations() {
-        return pool.member("h1").operations();
-    }
-
-    private void done(CompletableFuture<CommandResult> command) {
-        pool.await(command).orThrow();
     }
 }

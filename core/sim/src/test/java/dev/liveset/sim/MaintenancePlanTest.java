@@ -9,8 +9,6 @@ import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.MaintenancePlan.Action;
-import dev.liveset.member.PoolOperations;
-import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
@@ -21,16 +19,11 @@ import dev.liveset.sim.faults.SimAction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a maintenance says beforehand, what it may cost a guest, and why its waits fail. Each host has 64 GiB. */
 @Tag("slow")
-class MaintenancePlanTest {
+class MaintenancePlanTest extends PoolFixture {
     private static final String BACKUP = "a backup is running";
     private static final String DEVICE = "it has a host device";
     private static final String HOST_KEY = "Host key verification failed";
 
-    private final Map<String, UUID> vms = new LinkedHashMap<>();
     private final Set<String> busy = new HashSet<>();
     private final Set<String> devices = new HashSet<>();
     private final Map<Integer, String> arrivals = new HashMap<>();
@@ -52,12 +44,6 @@ class MaintenancePlanTest {
     private boolean migratesLive = true;
     private boolean isShadow;
     private int roomFor = 64;
-    private TestPool pool;
-
-    @AfterEach
-    void close() {
-        pool.close();
-    }
 
     @Test
     void shouldSayWhatHappensToEachVmAndChangeNothing() {
@@ -402,16 +388,6 @@ class MaintenancePlanTest {
                         (isShadow ? member.shadow() : member).vms(new InspectingHypervisor(host, troubles), 65_536));
     }
 
-    private void start(String name, int gib, String host, String... settings) {
-        UUID vm = SimAction.vm(vms.size() + 1).uuid();
-        vms.put(name, vm);
-        Map<String, String> pairs = Stream.of(settings)
-                .map(setting -> setting.split("=", 2))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-        done(operations().add(vm, name, gib * 1024L, pairs));
-        done(operations().start(vm, host(host)).done());
-    }
-
     private MaintenancePlan plan(String host) {
         return pool.await(pool.member("h1").operations().planMaintenance(host(host)));
     }
@@ -427,10 +403,6 @@ class MaintenancePlanTest {
 
     private void empty(String host) {
         tryToEmpty(host).orThrow();
-    }
-
-    private PoolView view() {
-        return pool.await(pool.member("h1").view());
     }
 
     private Problem whyNotMoved(String vm) {
@@ -449,25 +421,5 @@ class MaintenancePlanTest {
 
     private long sequence() {
         return pool.member("h1").status().orElseThrow().table().sequence();
-    }
-
-    private String at(String vm) {
-        return pool.hostOf(vms.get(vm)).map(TestHost::name).orElse("");
-    }
-
-    private PoolOperations operations() {
-        return pool.member("h1").operations();
-    }
-
-    private UUID host(String name) {
-        return pool.host(name).id();
-    }
-
-    private void done(CompletableFuture<CommandResult> command) {
-        pool.await(command).orThrow();
-    }
-
-    private void pass(int seconds) {
-        pool.run(Duration.ofSeconds(seconds));
     }
 }

@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +32,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,16 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Maintenance, reboots and migrations on the shipped defaults. Each host has 64 GiB. */
 @Tag("slow")
-class PlannedWorkTest {
-    private final Map<String, UUID> vms = new LinkedHashMap<>();
+class PlannedWorkTest extends PoolFixture {
     private final Set<String> unmovable = new HashSet<>();
     private final Set<String> busy = new HashSet<>();
-    private TestPool pool;
-
-    @AfterEach
-    void close() {
-        pool.close();
-    }
 
     @Test
     void shouldOnlyWarnAboutATargetThatNobodyHasChosen() {
@@ -96,8 +86,7 @@ class PlannedWorkTest {
         done(operations().poolOn());
         assertEquals(
                 Problem.Code.VM_WAITS_FOR_HOST,
-                pool.await(pool.member("h1").view())
-                        .vm("pinned0")
+                view().vm("pinned0")
                         .flatMap(VmView::whyNotRunning)
                         .orElseThrow()
                         .code());
@@ -712,8 +701,7 @@ class PlannedWorkTest {
     }
 
     private boolean needsAbsentHost() {
-        return pool.await(pool.member("h1").view()).problems().stream()
-                .anyMatch(problem -> problem.code() == Problem.Code.VM_NEEDS_ABSENT_HOST);
+        return view().problems().stream().anyMatch(problem -> problem.code() == Problem.Code.VM_NEEDS_ABSENT_HOST);
     }
 
     /** Orders more migrations from h3 to h2 than may run at once. */
@@ -750,20 +738,6 @@ class PlannedWorkTest {
         IntStream.range(0, 6).forEach(number -> start("vm" + number, 16, "h" + (1 + number % 3)));
     }
 
-    private void start(String name, int gib, String host, String... settings) {
-        UUID vm = SimAction.vm(vms.size() + 1).uuid();
-        vms.put(name, vm);
-        done(operations()
-                .add(
-                        vm,
-                        name,
-                        gib * 1024L,
-                        Stream.of(settings)
-                                .map(setting -> setting.split("=", 2))
-                                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]))));
-        done(operations().start(vm, host(host)).done());
-    }
-
     private void bringBack(String host) {
         done(operations().endMaintenance(host(host)));
         done(operations().awaitReturn(host(host)));
@@ -773,25 +747,5 @@ class PlannedWorkTest {
         return pool.journal().history(vms.get(vm)).stream()
                 .map(JournalEvent::message)
                 .collect(Collectors.joining("\n"));
-    }
-
-    private String at(String vm) {
-        return pool.hostOf(vms.get(vm)).map(TestHost::name).orElse("");
-    }
-
-    private PoolOperations operations() {
-        return pool.member("h1").operations();
-    }
-
-    private UUID host(String name) {
-        return pool.host(name).id();
-    }
-
-    private void done(CompletableFuture<CommandResult> command) {
-        pool.await(command).orThrow();
-    }
-
-    private void pass(int seconds) {
-        pool.run(Duration.ofSeconds(seconds));
     }
 }
