@@ -8,12 +8,16 @@ import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.targets.Imbalance;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.PlacementRules;
+import dev.liveset.recovery.VmMobility;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Says what a rebalancing would gain, if that is much. A pool in good shape costs no search. */
 final class RebalanceAdvice {
@@ -25,7 +29,7 @@ final class RebalanceAdvice {
         Placements placements = new Placements(picture, before);
         int broken = placements.countBrokenRules();
         boolean missesTarget = placements.target() > 0 && tolerated(before, picture) < placements.target();
-        if (isChanging(picture) || broken == 0 && !missesTarget && !Imbalance.isLarge(before)) {
+        if (isChanging(picture, before) || broken == 0 && !missesTarget && !Imbalance.isLarge(before)) {
             return Optional.empty();
         }
         Rebalancing plan = placements.rebalancing();
@@ -54,9 +58,25 @@ final class RebalanceAdvice {
         return new Targets(0, false, unfit, picture.mostAtOnce()).tolerated(pool, new SearchingPlanner());
     }
 
-    private static boolean isChanging(PoolPicture picture) {
+    private static boolean isChanging(PoolPicture picture, PlannerPool pool) {
+        List<VmRecord> vms = picture.table().vms();
         return picture.intent().draining() != HostSet.EMPTY
-                || picture.table().vms().stream().anyMatch(vm -> vm.move() != null || Moves.home(vm) >= 0);
+                || vms.stream().anyMatch(vm -> vm.move() != null)
+                || picture.returnsVms()
+                        && IntStream.range(0, vms.size()).anyMatch(vm -> isAboutToReturn(vms.get(vm), pool, vm));
+    }
+
+    /** A return that waits for anything but its turn can take days, or never happen. */
+    private static boolean isAboutToReturn(VmRecord record, PlannerPool pool, int vm) {
+        int home = Moves.home(record);
+        return home >= 0
+                && home < pool.hostCount()
+                && pool.host(home).enabled()
+                && pool.vm(vm).host() >= 0
+                && PlacementRules.hasRoom(pool, home, pool.vm(vm))
+                && !Moves.isKeptAway(record)
+                && !Moves.isReturnGivenUp(record)
+                && MobilityNote.of(record, record.assignment()).equals(VmMobility.FREE);
     }
 
     private static double gap(PlannerPool pool) {

@@ -11,29 +11,22 @@ import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
-import dev.liveset.member.PoolOperations;
-import dev.liveset.member.PoolView;
 import dev.liveset.member.Setting;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmBusyException;
 import dev.liveset.recovery.VmMove;
-import dev.liveset.sim.faults.SimAction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,19 +35,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The advice to rebalance, and {@code rebalance=auto}. The pool has three hosts with 64 GiB each. */
 @Tag("slow")
-class AutoRebalanceTest {
-    private final Map<String, UUID> vms = new LinkedHashMap<>();
+class AutoRebalanceTest extends PoolFixture {
     private final Set<String> busy = new HashSet<>();
     private final Set<String> broken = new HashSet<>();
 
     /** The VM of each migration that was tried. */
     private final List<String> tried = new ArrayList<>();
 
-    private TestPool pool = checkingMoves(3);
-
-    @AfterEach
-    void close() {
-        pool.close();
+    @BeforeEach
+    void begin() {
+        pool = checkingMoves(3);
     }
 
     @Test
@@ -70,6 +60,32 @@ class AutoRebalanceTest {
 
         done(operations().rebalance(pool.await(operations().planRebalance())));
         assertEquals(Optional.empty(), pool.await(operations().rebalanceAdvice()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"given up", "cordoned", "dead"})
+    void shouldAdviseAlthoughAVmCannotReturn(String why) {
+        pool.close();
+        pool = checkingMoves(4);
+        done(operations().setPool("return-vms", "yes"));
+        start("away", 8, "h4");
+        done(operations().beginMaintenance(host("h4")));
+        done(operations().awaitMaintenance(host("h4")));
+        IntStream.range(0, 2).forEach(number -> start("vm" + number, 4, "h1", "group=1"));
+        broken.add("h4");
+        done(operations().endMaintenance(host("h4")));
+        pool.runUntil(() -> tried.size() == 3 && migrating() == 0, Duration.ofMinutes(2));
+        assertEquals(Optional.empty(), pool.await(operations().rebalanceAdvice()), "the return is due");
+
+        if (why.equals("cordoned")) {
+            done(operations().setHost(host("h4"), Map.of("cordoned", "yes")));
+        } else if (why.equals("dead")) {
+            pool.play("power-off h4");
+        }
+        minutes(why.equals("given up") ? 6 : 2);
+
+        assertTrue(view().vm("away").orElseThrow().whyNotMoved().isPresent());
+        assertTrue(pool.await(operations().rebalanceAdvice()).orElseThrow().contains("restore 1 placement rule"));
     }
 
     @ParameterizedTest
@@ -280,10 +296,10 @@ class AutoRebalanceTest {
         turnOn();
         minutes(8);
         assertEquals(0, migrating());
-        assertEquals("h1", pool.hostOf(vms.get("vm2")).orElseThrow().name());
+        assertEquals("h1", at("vm2"));
 
         minutes(10);
-        assertEquals("h3", pool.hostOf(vms.get("vm1")).orElseThrow().name());
+        assertEquals("h3", at("vm1"));
     }
 
     @Test
@@ -401,11 +417,11 @@ class AutoRebalanceTest {
         changeMaster();
         minutes(8);
         assertEquals(1, Collections.frequency(tried, "roving"), tried.toString());
-        assertNotEquals("h1", pool.hostOf(vms.get("roving")).orElseThrow().name());
+        assertNotEquals("h1", at("roving"));
 
         done(operations().setVm(vms.get("roving"), Map.of("prefer", "h1")));
         minutes(8);
-        assertEquals("h1", pool.hostOf(vms.get("roving")).orElseThrow().name());
+        assertEquals("h1", at("roving"));
     }
 
     @Test
@@ -569,16 +585,6 @@ class AutoRebalanceTest {
         pool.play("power-on " + host).runUntil(() -> isOnline(pool.host(host)));
     }
 
-    private void start(String name, int gib, String host, String... settings) {
-        UUID vm = SimAction.vm(vms.size() + 1).uuid();
-        vms.put(name, vm);
-        Map<String, String> values = Stream.of(settings)
-                .map(setting -> setting.split("=", 2))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-        done(operations().add(vm, name, gib * 1024L, values));
-        done(operations().start(vm, host(host)).done());
-    }
-
     private List<Integer> counts() {
         return pool.hosts().stream().map(host -> host.runningVms().size()).toList();
     }
@@ -601,28 +607,13 @@ class AutoRebalanceTest {
         return host.isRunning() && host.member().state() == MemberState.ONLINE;
     }
 
-    private Member member() {
+    @Override
+    Member member() {
         return pool.start().hosts().stream()
                 .filter(AutoRebalanceTest::isOnline)
                 .findFirst()
                 .orElseThrow()
                 .member();
-    }
-
-    private PoolView view() {
-        return pool.await(member().view());
-    }
-
-    private PoolOperations operations() {
-        return member().operations();
-    }
-
-    private UUID host(String name) {
-        return pool.host(name).id();
-    }
-
-    private void done(CompletableFuture<CommandResult> command) {
-        pool.await(command).orThrow();
     }
 
     private void minutes(int minutes) {
