@@ -5,11 +5,12 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One migration towards a better placement; see {@link Rebalancing#next}.
  *
+ * @param move the migration, which is possible in the pool as it was given
  * @param goal what the migration is for, alone or together with those that follow it
  */
 @NullMarked
 public record RebalanceStep(Rebalancing.Move move, Goal goal) {
-    /** Why a VM moves. Later releases may add goals. */
+    /** Why a VM moves, beginning with the goal that is pursued first. Later releases may add goals. */
     public enum Goal {
         /** The pool tolerates fewer host failures than its target. */
         TARGET,

@@ -42,12 +42,18 @@ public record Rebalancing(List<Move> moves, List<BrokenRule> stillBroken, boolea
      * Calculates only the next migration, for a scheduler that rebalances unattended. It does not lower the proven number
      * of tolerated host failures for any reason, not even while the VM has memory on both hosts.
      *
-     * <p>A migration may only prepare the next one. So that it is not undone, let no VM move twice until the result is
-     * empty.
+     * <p>Carry the migration out, describe the pool again, and repeat until the result is empty. The call remembers
+     * nothing, and a migration may only prepare the next one. To keep VMs from going back and forth, let {@code mayMove}
+     * refuse a second migration of a VM in one such series, and a return to a host that it has left in an earlier one.
+     *
+     * <p>The same arguments give the same result. The search can take half a second among 10,000 VMs. It also proposes
+     * migrations for a small imbalance, so the caller decides when a series is worth beginning.
      *
      * @param preferences one for each VM of the pool
-     * @param mayMove which migrations may be proposed
-     * @return empty if no migration helps
+     * @param target the number of host failures that the pool should tolerate, or 0 for none
+     * @param mayMove which migrations may be proposed; it is asked often, on the calling thread
+     * @return empty if the search finds no migration that helps
+     * @throws IllegalArgumentException if the number of preferences is not that of the VMs
      */
     public static Optional<RebalanceStep> next(
             PlannerPool pool,
