@@ -122,7 +122,16 @@ class ArchitectureTest {
             Map.entry("agent.watchdog", AGENT_BASE),
             Map.entry("agent.checks", AGENT_BASE),
             Map.entry(
-                    "replay", Set.of("", "heartbeat", "statefile", "failover", "recovery", "agent", "runtime.support")),
+                    "replay",
+                    Set.of(
+                            "",
+                            "heartbeat",
+                            "statefile",
+                            "failover",
+                            "recovery",
+                            "recovery.moves",
+                            "agent",
+                            "runtime.support")),
             Map.entry("codec.bytes", Set.of("", "recovery")),
             Map.entry("codec.section", Set.of("", "statefile", "codec.bytes")),
             Map.entry("codec.region", Set.of("", "statefile", "recovery", "recovery.settings", "codec.bytes")),

@@ -90,7 +90,7 @@ final class ImageWriter {
             mark(ObjectTag.NOTHING);
         } else if (part instanceof String text) {
             mark(ObjectTag.TEXT);
-            text(ofVms && pseudonyms != null ? pseudonyms.cover(text) : text);
+            text(pseudonyms == null ? text : ofVms ? pseudonyms.cover(text) : pseudonyms.coverNotes(text));
         } else if (part instanceof Enum<?> choice) {
             mark(ObjectTag.CHOICE);
             type(choice.getDeclaringClass());

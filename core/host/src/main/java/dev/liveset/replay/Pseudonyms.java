@@ -1,6 +1,7 @@
 package dev.liveset.replay;
 
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.moves.MobilityNote;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -43,6 +44,14 @@ final class Pseudonyms {
             marks.clear();
         }
         return marks.computeIfAbsent(text, this::mark);
+    }
+
+    /** Hides the hypervisor's texts in attributes or a note. The size stays the same, since it decides what fits. */
+    String coverNotes(String text) {
+        return MobilityNote.replaceTexts(text, words -> {
+            int size = words.getBytes(StandardCharsets.UTF_8).length;
+            return (cover(words) + ".".repeat(size)).substring(0, size);
+        });
     }
 
     private String mark(String text) {

@@ -9,6 +9,10 @@ import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Effect;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.VmMobility;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.replay.RecordedAgent;
 import dev.liveset.replay.Recording;
@@ -27,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -110,6 +115,41 @@ class ReplayDeterminismTest {
                 pool -> pool.queue().at(20_000_000_000L, () -> pool.operator().give(turnOn, FILE_NANOS)));
 
         replayAll(directory);
+    }
+
+    @Test
+    void shouldHideWhatKeepsAVmFromMigratingAndDecideTheSame() throws IOException {
+        List<String> timeline = List.of(
+                "0 live-moves", "0 power-on h1", "0 power-on h2", "3 enable-ha", "3 define-vm 1", "3 start-vm 1 h1");
+        Schedule schedule = new Schedule(
+                SimPools.fast(2), SimSettings.calm(), 1, Plot.SCATTERED, Timeline.parse(timeline, 2), 45_000_000_000L);
+        for (HostRecorder.Mode mode : List.of(HostRecorder.Mode.EVERYTHING, HostRecorder.Mode.WITHOUT_NAMES)) {
+            Path folder = Files.createDirectory(directory.resolve(mode.name()));
+            record(schedule, mode, folder, pool -> {
+                pool.queue().at(20_000_000_000L, () -> report(pool, new VmMobility("payroll is saved", "")));
+                pool.queue().at(25_000_000_000L, () -> report(pool, new VmMobility("", "payroll has a dongle")));
+                pool.queue().at(30_000_000_000L, () -> pool.operator().give(PoolCommand.maintenance(0), FILE_NANOS));
+            });
+
+            replayAll(folder);
+            assertEquals(mode == HostRecorder.Mode.EVERYTHING, mentions(folder, "payroll"), mode::name);
+        }
+    }
+
+    private static void report(SimPool pool, VmMobility mobility) {
+        VmRecord vm = pool.changes().table().vms().get(0);
+        Attributes note = new Attributes(MobilityNote.KEY + "=" + MobilityNote.format(vm.assignment(), mobility));
+        pool.operator().give(PoolCommand.edit(vm.withAttributes(note), Set.of(VmSetting.ATTRIBUTES)), FILE_NANOS);
+    }
+
+    private static boolean mentions(Path folder, String word) throws IOException {
+        List<Object> seen = new ArrayList<>();
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path path : all.filter(Files::isRegularFile).toList()) {
+                Recording.read(path).replay((at, event, effects) -> seen.add(event + " " + effects));
+            }
+        }
+        return seen.toString().contains(word);
     }
 
     private void record(Schedule schedule, HostRecorder.Mode mode, Path folder) {

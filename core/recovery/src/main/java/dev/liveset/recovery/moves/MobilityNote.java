@@ -4,6 +4,9 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The note in which the master keeps what a VM's host has reported as its {@link VmMobility} (FORMATS.md, "Attributes"). */
 public final class MobilityNote {
@@ -12,6 +15,10 @@ public final class MobilityNote {
     private static final int BUSY_BYTES = 64;
     private static final int OBSTACLE_BYTES = 128;
     private static final String CUT = "...";
+
+    /** A note by itself, or among attributes. The groups are its two texts. */
+    private static final Pattern NOTE =
+            Pattern.compile("(?:^|(?<![^ ])" + KEY + "=)[0-9]+:[^ ,:]+:[^ ,:]+,([^ ,]*),([^ ]*)");
 
     private MobilityNote() {}
 
@@ -37,6 +44,18 @@ public final class MobilityNote {
         return parts.length >= 3 && parts[0].equals(Moves.note(permit.host(), permit))
                 ? new VmMobility(decode(parts[1]), decode(parts[2]))
                 : VmMobility.FREE;
+    }
+
+    /** Replaces the hypervisor's texts in a note, or in attributes that have one. Returns any other text unchanged. */
+    public static String replaceTexts(String text, UnaryOperator<String> replace) {
+        if (text.indexOf(',') < 0) {
+            return text;
+        }
+        Matcher note = NOTE.matcher(text);
+        return note.find()
+                ? text.substring(0, note.start(1)) + replace.apply(note.group(1)) + "," + replace.apply(note.group(2))
+                        + text.substring(note.end())
+                : text;
     }
 
     private static String encode(String words, int mostBytes) {
