@@ -87,14 +87,6 @@ final class Returns {
         attempts.clear();
     }
 
-    /** Whether the VM's home can take it, so that no other preferred host should. */
-    boolean isResponsibleFor(VmRecord record, RecoveryView view) {
-        return table.homeOf(record) >= 0
-                && homes.areReturnedTo()
-                && !table.isReturnGivenUp(record)
-                && model.isTarget(table.homeOf(record), view);
-    }
-
     void advance(RecoveryView view, RecoveryActions actions) {
         if (!attempts.isEmpty()) {
             attempts.entrySet().removeIf(attempt -> isOver(table.find(attempt.getKey()), attempt.getValue(), view));
@@ -198,7 +190,7 @@ final class Returns {
             wake.at(attempt.retryNanos);
             return false;
         }
-        return isResponsibleFor(record, view)
+        return model.isToReturn(record, view)
                 && record.move() == null
                 && !scheduler.isWaiting(record.vm())
                 && record.hold() == VmRecord.Hold.NONE
