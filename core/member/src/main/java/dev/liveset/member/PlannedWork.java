@@ -150,7 +150,7 @@ final class PlannedWork {
 
     /** While every host works, a master has stepped down itself: to leave, for an upgrade, or for a change of the pool. */
     private boolean explainsElection() {
-        return view.hasStatefileAccess()
+        return (view.hasStatefileAccess() || seen.awaitsFirstRead(picture.status()))
                 && view.hosts().stream()
                         .noneMatch(
                                 host -> of(host) == Presence.FAILED || host.state() == HostView.State.NOT_RESPONDING);

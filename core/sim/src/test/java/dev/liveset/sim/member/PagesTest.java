@@ -242,4 +242,47 @@ class PagesTest extends ShippedPool {
                 .toList();
         assertTrue(ended.contains(Code.HOST_FAILED) && !ended.contains(Code.OVERCOMMITTED), ended::toString);
     }
+
+    @Test
+    void shouldKeepTheAlertForAHostThatDiedWhileItWasEmptiedThroughAnUpgradeOfTheOthers() {
+        begin(3);
+        start("db", 4, "h3");
+        pool.play("migration-time 60000");
+        done(operations().beginMaintenance(id("h3")));
+        pool.play("5 power-off h3");
+        pass(60);
+        for (String host : List.of("h2", "h1")) {
+            pool.await(pool.member(host).suspend());
+            pool.play("3 power-on " + host);
+            pass(60);
+        }
+        assertTrue(hasOpen(Code.HOST_FAILED));
+
+        done(operations().confirmOff(id("h3")));
+        pass(20);
+        assertFalse(hasOpen(Code.HOST_FAILED));
+    }
+
+    private boolean hasOpen(Code code) {
+        return pool.journal().openProblems().stream().anyMatch(problem -> problem.code() == code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h3, 1", "h1, 0"})
+    void shouldPageForASuspendedHostThatRebootsOnlyIfItHadVms(String hostOfVm, int alerts) {
+        begin(3);
+        start("db", 4, hostOfVm);
+        pass(10);
+        pool.await(pool.member("h3").suspend());
+        pool.play("20 power-off h3 for 30");
+        pass(150);
+
+        assertEquals(Collections.nCopies(alerts, Code.HOST_FAILED), pages());
+        assertEquals(
+                alerts,
+                pool.journal().history().stream()
+                        .filter(event -> event.type() == JournalEvent.Type.VM_LOST)
+                        .count());
+        assertEquals(List.of(), pool.journal().openProblems());
+    }
 }

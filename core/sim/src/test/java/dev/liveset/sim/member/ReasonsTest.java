@@ -7,18 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MemberState;
+import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.VmView;
 import dev.liveset.sim.TestHost;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stated reason has evidence, and gives way to a better one. */
@@ -320,5 +324,91 @@ class ReasonsTest extends ShippedPool {
             assertEquals(0, gauge("liveset_armed"));
             done(operations().enableHa(true));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"group=1, h2, h2", "together=1, h2, h3", "prefer=h1, h2, h2"})
+    void shouldStartAVmAtItsHomeAfterPoolOnInsteadOfMigratingItThere(String rule, String first, String second) {
+        begin(3);
+        start("a", 4, first, rule);
+        start("b", 4, second, rule);
+        done(operations().poolOff());
+        pass(10);
+        done(operations().poolOn());
+        pass(30);
+
+        assertEquals(
+                List.of(first, second),
+                vms.values().stream()
+                        .map(vm -> pool.hostOf(vm).orElseThrow().name())
+                        .toList());
+        assertEquals(List.of(), messages(JournalEvent.Type.VM_MIGRATED));
+    }
+
+    @Test
+    void shouldStartAVmThatFailsBackOnItsPreferredHostAfterPoolOn() {
+        begin(3);
+        start("a", 4, "h2");
+        done(operations().poolOff());
+        done(operations().setVm(vms.get("a"), Map.of("prefer", "h3", "failback", "yes")));
+        done(operations().poolOn());
+        pass(10);
+
+        assertEquals("h3", pool.hostOf(vms.get("a")).orElseThrow().name());
+    }
+
+    private List<String> messages(JournalEvent.Type type) {
+        return pool.journal().history().stream()
+                .filter(event -> event.type() == type)
+                .map(JournalEvent::message)
+                .toList();
+    }
+
+    @Test
+    void shouldNotSayThatANewAgentHasLostTheStatefileBeforeItsFirstRead() {
+        begin(3);
+        start("db", 4, "h2");
+        pool.play("slow-storage h1 for 60");
+        var changed = operations().setPool("timings", "patient");
+        while (!changed.isDone()) {
+            PoolView view = view();
+            assertEquals(
+                    List.of(),
+                    view.problems().stream()
+                            .filter(problem -> problem.code() == Code.HOST_LOST_STATEFILE)
+                            .toList());
+            pool.run(Duration.ofMillis(20));
+        }
+        done(changed);
+    }
+
+    @Test
+    void shouldSayThatANewAgentHasLostTheStatefileIfItsFirstReadNeverComes() {
+        begin(3).start().allowExtraResets();
+        pass(30);
+        pool.await(pool.member("h1").handOver());
+        pool.play("power-on h1")
+                .runUntil(() -> pool.host("h1").isRunning() && pool.member("h1").state() == MemberState.ONLINE);
+        pool.play("hang-storage h1 for 30");
+        pass(12);
+
+        assertEquals(1, listed(Code.HOST_LOST_STATEFILE).size(), view().problems()::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h1", "h3"})
+    void shouldNotAskWhetherAHostIsOffThatHandsOverWhileHaIsOff(String host) {
+        begin(3);
+        start("db", 4, host);
+        done(operations().enableHa(false));
+        pass(10);
+        pool.await(pool.member(host).handOver());
+        pool.play("5 power-on " + host);
+        pass(60);
+        assertEquals(List.of(), messages(JournalEvent.Type.VM_NOTICE));
+
+        pool.play("power-off " + host);
+        pass(60);
+        assertTrue(messages(JournalEvent.Type.VM_NOTICE).get(0).contains("without an armed watchdog"));
     }
 }
