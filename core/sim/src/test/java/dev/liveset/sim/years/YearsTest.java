@@ -21,9 +21,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class YearsTest {
-    /** An excuse for a rarer cause than this is not worth having. */
-    private static final int YEARS_TO_NEED_AN_EXCUSE = 100;
-
     private record Case(long seed, Finding finding) {}
 
     @Test
@@ -32,7 +29,6 @@ class YearsTest {
         Map<String, List<Case>> causes = new TreeMap<>();
         Set<Problem.Code> codes = EnumSet.noneOf(Problem.Code.class);
         Duration length = Duration.ZERO;
-        List<Excuse> unused = new ArrayList<>(Excuse.ALL);
         int years = 0;
         int clean = 0;
         int episodes = 0;
@@ -42,11 +38,8 @@ class YearsTest {
                 year.log().forEach(System.out::println);
             }
             for (Finding finding : year.findings()) {
-                unused.removeIf(excuse -> excuse.covers(finding));
-                if (Excuse.ALL.stream().noneMatch(excuse -> excuse.covers(finding))) {
-                    causes.computeIfAbsent(finding.cause(), any -> new ArrayList<>())
-                            .add(new Case(seed, finding));
-                }
+                causes.computeIfAbsent(finding.cause(), any -> new ArrayList<>())
+                        .add(new Case(seed, finding));
             }
             System.out.printf(
                     Locale.ROOT,
@@ -72,9 +65,7 @@ class YearsTest {
                 episodes,
                 length.toHours(),
                 codes);
-        unused.forEach(excuse -> System.out.println("This excuse was not needed: " + excuse.name()));
         assertTrue(causes.isEmpty(), () -> report(causes));
-        assertTrue(years < YEARS_TO_NEED_AN_EXCUSE || unused.isEmpty(), "Delete these excuses: " + unused);
     }
 
     /** For each cause: the years that have it, and its first case in each kind of episode. */
