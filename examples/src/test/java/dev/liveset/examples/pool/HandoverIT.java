@@ -113,11 +113,13 @@ class HandoverIT {
         hosts.done("begin gamma");
         hosts.await("liveset status --state-dir alpha", text -> text.contains("3 of 3 hosts online"));
         hosts.done("liveset host maintenance --state-dir gamma");
+        hosts.done("liveset ha rebalance auto --state-dir alpha");
         CliPool.Answer upgraded = hosts.type(upgrade);
         assertFalse(upgraded.text().contains("done already"), upgraded::text);
         assertEquals(0, upgraded.code(), upgraded::text);
         assertTrue(upgraded.text().contains("No VM was stopped"), upgraded::text);
         assertEquals(first, hosts.instances(), "after a restart of the whole pool");
+        hosts.await("cat alpha.log", text -> text.contains("pause automatic rebalancing"));
         hosts.await("liveset vm list --state-dir beta", text -> text.matches("(?s).*web +running +beta.*"));
     }
 }
