@@ -11,6 +11,7 @@
  *   -DMOVE=1    the hosts write to a second disk, vote, and switch to reading it; the first host proposes that
  *   -DMOVE=2    also, they have yet to open the second disk
  *   -DJOIN=1    with MOVE=1, the last host is outside the liveset, and asks to join
+ *   -DREOPEN=1  with MOVE, a host may open the same disks again at a switch, as releases before 0.7.0 do
  *
  * During a move, a section is copied only while some host has that copy open.
  */
@@ -31,14 +32,17 @@
 #ifndef JOIN
 #define JOIN 0
 #endif
+#ifndef REOPEN
+#define REOPEN 0
+#endif
 
-/* The last three are assumptions about the storage (FAULTS.md). */
+/* The last two are assumptions about the storage (FAULTS.md). */
 mtype = { ECHO_OF_EVERY_MEMBER, MARK_IS_ECHOED, MARK_IS_NEW, OLD_HANDLE_IS_CLOSED, DOUBT_IS_INHERITED, ECHOES_OF_ONE_SUM,
           CONFIRMATION_RENEWS_MARK, MORE_THAN_SILENCE,
           MEMBER_CHECKS_NEW_DISK, PROPOSER_CHECKS_NEW_DISK, NEW_MARK_IS_A_NEW_SECTION, BOTH_DISKS_SHOW_MARK,
           COMPARED_FROM_THE_PROPOSAL, COMPARED_UNTIL_LAST_SWITCH, MARK_TELLS_OF_BOTH_DISKS, NO_JOIN_AFTER_DECISION,
-          PROPOSER_ACCEPTS_FIRST,
-          SWITCH_FINDS_SAME_DISK, REPLACED_ORIGINAL_IS_CUT_OFF, JOINER_IN_VOTE_HAS_SAME_DISK };
+          PROPOSER_ACCEPTS_FIRST, NEXT_AGENT_GETS_HANDLES,
+          REPLACED_ORIGINAL_IS_CUT_OFF, JOINER_IN_VOTE_HAS_SAME_DISK };
 
 /* The names of the disks, and the steps of a move. A proposal is the proposer's promise. */
 #define OLD 0
@@ -63,7 +67,7 @@ bool says[SECTIONS];                 /* whether the writer's mark had been echoe
 byte vote[SECTIONS] = MOVE % 2;      /* the writer's step */
 bool handle[NAMES * N], before[N];   /* whether a handle leads to the copy, and whether the previous one did */
 bool uses[N] = true;
-bool presumes[N];                    /* whether an agent that has switched uses its disks without an echo */
+bool presumes[N];                    /* whether an agent that has opened its disks again uses them without an echo */
 byte ownMark[N], ownEcho[N];
 byte agreed[N];                      /* the hosts that have echoed this host's mark */
 byte step[N] = MOVE % 2; 
@@ -125,10 +129,15 @@ hidden byte sum, isMarked;
 
 #define HAS_COPY(h, name) (!IN(members, h) || HANDLE(h, name))
 
-inline newMark() {
+inline noteReplaced() {
     for (j : 1 .. NAMES * (MOVE > 0)) {
         isReplaced[j - 1] = isReplaced[j - 1] || HAS_COPY(0, j - 1) && HAS_COPY(1, j - 1) && HAS_COPY(N - 1, j - 1)
     };
+    skip
+}
+
+inline newMark() {
+    noteReplaced();
     agreed[me] = 0;
     ownMark[me] = (OFF(MARK_IS_NEW) -> 1 : ownMark[me] + 1)
 }
@@ -140,10 +149,16 @@ inline reopen(name, copy) {
     newMark()
 }
 
-/* The next agent opens the names again, and uses the disks at once. */
+/* The next agent takes over the handles, and how far they are agreed. */
 inline switchTo(next) {
-    step[me] = next; presumes[me] = true;
-    newMark()
+    step[me] = next;
+    if :: presumes[me] -> newMark() :: else -> noteReplaced() fi
+}
+
+/* It opens the names again instead, and uses the disks at once. */
+inline reopenAndSwitchTo(next) {
+    presumes[me] = true;
+    switchTo(next)
 }
 
 inline read() {
@@ -245,7 +260,10 @@ end:do
     :: d_step { MAY_PROMISE -> step[me] = PROMISED }
     :: d_step { MAY_DECIDE || MAY_FOLLOW -> step[me] = DECIDED }
     :: d_step { MAY_SWITCH -> switchTo(SWITCHED) }
-    :: d_step { FAULT(MAY_SWITCH && OFF(SWITCH_FINDS_SAME_DISK)); HANDLE(me, OLD) = 1; switchTo(SWITCHED) }
+    :: d_step { FAULT(MAY_SWITCH && OFF(NEXT_AGENT_GETS_HANDLES)); HANDLE(me, OLD) = 1; reopenAndSwitchTo(SWITCHED) }
+    :: d_step { REOPEN && MAY_OPEN_NEW -> reopenAndSwitchTo(BOTH_DISKS) }
+    :: d_step { FAULT(REOPEN && MAY_OPEN_NEW && COPIES); HANDLE(me, NEW) = 1; reopenAndSwitchTo(BOTH_DISKS) }
+    :: d_step { REOPEN && MAY_SWITCH -> reopenAndSwitchTo(SWITCHED) }
 
     /* A joining host shows that it shares the disk that it reads. Nobody checks its mirror. */
     :: d_step { MAY_START -> start(FIRST_STEP, HANDLE(0, OLD), HANDLE(0, NEW)) }

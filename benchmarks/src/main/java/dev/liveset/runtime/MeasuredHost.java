@@ -89,7 +89,7 @@ final class MeasuredHost implements Machine {
                 .stateDirectory(Path.of("unused"))
                 .clock(this::nanoTime)
                 .spec();
-        parts = new HostParts(spec, this, self);
+        parts = new HostParts(spec, this, self, null);
         host = new LivesetHost(parts);
     }
 

@@ -30,9 +30,9 @@ final class StatefileWatch {
         this.clock = clock;
     }
 
-    /** The same disk, watched until it is closed. */
+    /** The same disk, watched until it is closed. One from the previous agent leaves that agent's watch behind. */
     StatefileVdi watch(StatefileVdi disk) {
-        Watched watched = new Watched(disk);
+        Watched watched = new Watched(disk instanceof Watched former ? former.disk : disk);
         open.add(watched);
         return watched;
     }

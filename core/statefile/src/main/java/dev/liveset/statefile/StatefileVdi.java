@@ -17,7 +17,7 @@ public interface StatefileVdi extends AutoCloseable {
     /** Every implementation must accept offsets, lengths and buffer addresses that are multiples of this many bytes. */
     int ALIGNMENT_BYTES = 4096;
 
-    /** Returns the size of the device or file, in bytes. */
+    /** Returns the present size of the device or file, in bytes. It may be enlarged for more hosts while it is open. */
     long sizeBytes() throws IOException;
 
     /**

@@ -221,7 +221,7 @@ final class NewDisk {
     private DiskWorked use(PoolConfig next) {
         settle(running, next);
         store.use(disk);
-        disks.useReplacement();
+        disks.useReplacement(next.edition().statefile());
         context.log().info("The statefile is on " + next.edition().statefile().disk() + " now.");
         return done(Outcome.SWITCHED);
     }

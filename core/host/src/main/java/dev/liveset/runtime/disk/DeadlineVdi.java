@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Wraps a disk so that calls fail at a deadline instead of hanging. A dead storage array would otherwise block the
@@ -32,26 +33,43 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     /** As many as there have been calls at once. Guarded by this object. */
     private final List<Caller> callers = new ArrayList<>();
 
+    /** How many objects {@link #share} the disk. It is also the lock for a disk that takes one call at a time. */
+    private final AtomicInteger owners;
+
     private volatile StatefileVdi disk;
     private boolean closed;
 
     /** Takes ownership of an open disk. */
     public DeadlineVdi(Supplier<DiskThread> threads, StatefileVdi open, long deadlineNanos) {
-        this(threads, open, null, deadlineNanos);
+        this(threads, open, null, deadlineNanos, new AtomicInteger());
     }
 
     /** Opens the disk during the first call, within that call's deadline. */
     public DeadlineVdi(Supplier<DiskThread> threads, Supplier<StatefileVdi> opener, long deadlineNanos) {
-        this(threads, null, opener, deadlineNanos);
+        this(threads, null, opener, deadlineNanos, new AtomicInteger());
     }
 
     private DeadlineVdi(
-            Supplier<DiskThread> threads, StatefileVdi open, Supplier<StatefileVdi> opener, long deadlineNanos) {
+            Supplier<DiskThread> threads,
+            StatefileVdi open,
+            Supplier<StatefileVdi> opener,
+            long deadlineNanos,
+            AtomicInteger owners) {
+        this.owners = owners;
         this.disk = open;
         this.opener = opener;
         this.deadlineNanos = deadlineNanos;
         this.threads = threads;
         callers.add(new Caller());
+        owners.incrementAndGet();
+    }
+
+    /** Returns another owner of the same handle, or null if that is not open. The last owner closes the handle. */
+    synchronized DeadlineVdi share(
+            Supplier<DiskThread> itsThreads, long itsDeadlineNanos, UnaryOperator<StatefileVdi> wrapper) {
+        return closed || disk == null
+                ? null
+                : new DeadlineVdi(itsThreads, wrapper.apply(disk), null, itsDeadlineNanos, owners);
     }
 
     @Override
@@ -213,6 +231,16 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
                     throw new IOException(e.getMessage(), e);
                 }
             }
+            if (disk.allowsConcurrentCalls()) {
+                callDisk();
+            } else {
+                synchronized (owners) {
+                    callDisk();
+                }
+            }
+        }
+
+        private void callDisk() throws IOException {
             switch (call) {
                 case SIZE -> size = disk.sizeBytes();
                 case READ -> disk.read(offset, target);
@@ -240,7 +268,7 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
         AtomicInteger left = new AtomicInteger(callers.size());
         for (Caller caller : callers) {
             caller.thread.end(() -> {
-                if (left.decrementAndGet() == 0 && disk != null) {
+                if (left.decrementAndGet() == 0 && owners.decrementAndGet() == 0 && disk != null) {
                     closeQuietly(disk);
                 }
             });

@@ -68,9 +68,15 @@ public final class DiskTrial {
         marks = new DiskMarks(pool, store);
     }
 
-    /** Called before the first I/O of an agent that resumes an incarnation, and so has opened the name again. */
+    /** Called before the first I/O of an agent that resumes an incarnation. */
     public void resume(boolean hadStatefile) {
-        begin(hadStatefile ? DiskAgreement.State.PRESUMED : DiskAgreement.State.ON_TRIAL);
+        HostDisks.Standing inherited = disks.inherited();
+        if (inherited.state() == DiskAgreement.State.AGREED) {
+            agreement.onInherited(inherited.mark());
+            settle();
+        } else {
+            begin(hadStatefile ? inherited.state() : DiskAgreement.State.ON_TRIAL);
+        }
     }
 
     private void begin(DiskAgreement.State state) {
@@ -142,8 +148,10 @@ public final class DiskTrial {
             if (handle.hasNext() && !disks.gate().close()) {
                 continue;
             }
-            if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
-                begin(DiskAgreement.State.ON_TRIAL);
+            synchronized (disks) { // The next agent must not get the new handle without its trial.
+                if (handle.reopen() || handle.failsToOpen() && agreement.state() == DiskAgreement.State.PRESUMED) {
+                    begin(DiskAgreement.State.ON_TRIAL);
+                }
             }
         }
         missedForTrial = waitsFor;

@@ -18,14 +18,33 @@ import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
-/** Opens the disks that the host's edition names, and performs this host's share of a statefile move (EDITIONS.md). */
+/**
+ * Opens the disks that the host's edition names, or takes them over from the previous agent, and performs this host's
+ * share of a statefile move (EDITIONS.md).
+ */
 public final class HostDisks {
+    /**
+     * The disks of the previous agent.
+     *
+     * @param wrapper is applied to each handle that is taken over
+     */
+    public record Former(HostDisks disks, UnaryOperator<StatefileVdi> wrapper) {}
+
+    /** How far the members had agreed on an agent's handles when it got them, and this host's mark at that time. */
+    record Standing(DiskAgreement.State state, int mark) {
+        static final Standing OPENED_BY_NAME = new Standing(DiskAgreement.State.PRESUMED, 0);
+    }
+
     private final PoolConfig pool;
     private final int self;
     private final PoolKeys keys;
@@ -44,16 +63,30 @@ public final class HostDisks {
     private final DiskRecognizer recognizer;
     private final LaneGate gate = new LaneGate();
 
+    /** The current handle of each disk in use. This object's lock guards every change of a handle. */
+    private final Map<StatefilePlace, Supplier<StatefileVdi>> inUse = new HashMap<>();
+
+    private final Standing inherited;
+
+    /** The agent, and a member that keeps the disks for the next agent. */
+    private final AtomicInteger users = new AtomicInteger(1);
+
     private StatefileVdi statefile;
     /** A disk that may replace the lost statefile; null if there is none. */
     private StatefileVdi replacement;
+
+    /** Opens all disks by their names. */
+    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) {
+        this(ports, machine, opensLater, null);
+    }
 
     /**
      * Opens the disks, or throws {@link LivesetException}.
      *
      * @param opensLater whether to open each disk on its first I/O instead, retrying until that succeeds
+     * @param former null, or the handles to use instead of the names, which may have come to lead to a copy
      */
-    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) {
+    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater, Former former) {
         this.machine = machine;
         pool = ports.pool();
         self = pool.indexOf(ports.self());
@@ -70,20 +103,44 @@ public final class HostDisks {
         threadName = "liveset-disk-" + pool.host(self).name();
         Edition edition = pool.edition();
         boolean isGiven = port == null && edition.statefile().equals(StatefilePlace.GIVEN);
-        StatefileVdi read =
-                isGiven ? reopening(ports.statefile(), StatefilePlace.GIVEN) : open(edition.statefile(), opensLater);
+        Map<StatefilePlace, StatefileVdi> first = new HashMap<>();
+        inherited = former == null ? Standing.OPENED_BY_NAME : former.disks.shareWith(this, former.wrapper, first);
         try {
+            StatefileVdi read = isGiven
+                    ? reopening(ports.statefile(), StatefilePlace.GIVEN)
+                    : open(edition.statefile(), opensLater, first);
             statefile = edition.mirror() == null
                     ? read
-                    : new MirroredVdi(pool, keys, read, open(edition.mirror(), opensLater));
-        } catch (RuntimeException e) {
-            DeadlineVdi.closeQuietly(read);
+                    : new MirroredVdi(pool, keys, read, open(edition.mirror(), opensLater, first));
+        } catch (RuntimeException | Error e) {
+            first.values().forEach(DeadlineVdi::closeQuietly);
             throw e;
         }
     }
 
-    private StatefileVdi open(StatefilePlace place, boolean later) {
-        return reopening(openFirst(place, later), place);
+    /** Adds the open handles that the next agent needs to {@code shared}. It does not wait for a disk. */
+    private synchronized Standing shareWith(
+            HostDisks next, UnaryOperator<StatefileVdi> wrapper, Map<StatefilePlace, StatefileVdi> shared) {
+        Edition edition = next.pool.edition();
+        for (StatefilePlace place : Arrays.asList(edition.statefile(), edition.mirror())) {
+            if (inUse.containsKey(place) && inUse.get(place).get() instanceof DeadlineVdi handle) {
+                shared.computeIfAbsent(
+                        place, any -> handle.share(next::newThread, next.pool.longestWatchdogNanos(), wrapper));
+            }
+        }
+        // The votes on a replacement show that all members have it open.
+        DiskAgreement.State state = handles.isEmpty() ? DiskAgreement.State.AGREED : agreement.state();
+        return shared.containsKey(edition.statefile())
+                ? new Standing(state, agreement.mark())
+                : Standing.OPENED_BY_NAME;
+    }
+
+    Standing inherited() {
+        return inherited;
+    }
+
+    private StatefileVdi open(StatefilePlace place, boolean later, Map<StatefilePlace, StatefileVdi> first) {
+        return reopening(first.computeIfAbsent(place, any -> openFirst(place, later)), place);
     }
 
     private StatefileVdi reopening(StatefileVdi first, StatefilePlace place) {
@@ -96,6 +153,7 @@ public final class HostDisks {
         ReopeningVdi disk = new ReopeningVdi(
                 first, search, agreement, task -> machine.repeat(threadName, DiskSearch.STEP_MILLIS, task));
         handles.add(disk);
+        inUse.put(place, disk::handle);
         return disk;
     }
 
@@ -156,10 +214,15 @@ public final class HostDisks {
     }
 
     /** Closes the lost statefile and uses the replacement from now on. */
-    public void useReplacement() {
+    public void useReplacement(StatefilePlace place) {
         DeadlineVdi.closeQuietly(statefile);
-        handles.clear(); // Every member has written its vote to the replacement.
-        statefile = replacement;
+        StatefileVdi disk = replacement;
+        synchronized (this) {
+            handles.clear(); // Every member has written its vote to the replacement.
+            inUse.clear();
+            inUse.put(place, () -> disk);
+        }
+        statefile = disk;
         replacement = null;
     }
 
@@ -270,7 +333,7 @@ public final class HostDisks {
             if (why != null) {
                 throw refused("The disk " + place.disk() + " cannot be used: " + why);
             }
-            if (place != null && isOpen && hasDeadlines) { // The next agent opens every disk again, by its name.
+            if (place != null && isOpen && hasDeadlines) { // Only a member passes its handles on.
                 StatefileVdi disk = open(place);
                 try {
                     StatefileFormat.inspect(disk, pool, keys);
@@ -297,9 +360,20 @@ public final class HostDisks {
         }
     }
 
+    /** Keeps the disks open for the next agent, until the returned task has run. That task never waits for a disk. */
+    public Runnable keep() {
+        if (!hasDeadlines) {
+            return () -> {};
+        }
+        users.incrementAndGet();
+        return this::close;
+    }
+
     public void close() {
-        dropReplacement();
-        DeadlineVdi.closeQuietly(statefile);
+        if (users.decrementAndGet() == 0) {
+            dropReplacement();
+            DeadlineVdi.closeQuietly(statefile);
+        }
     }
 
     private static LivesetException refused(String sentence) {

@@ -127,6 +127,10 @@ final class ReopeningVdi implements StatefileVdi, InPlaceReads {
         return isBetter;
     }
 
+    StatefileVdi handle() {
+        return disk;
+    }
+
     /** Whether {@link #reopen} may change the handle now. */
     boolean hasNext() {
         return next != null;

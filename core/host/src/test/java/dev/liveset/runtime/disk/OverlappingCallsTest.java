@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,6 +78,30 @@ class OverlappingCallsTest {
         patient.get();
         disk.closed.get();
         assertFalse(timed.isWriting());
+    }
+
+    @Test
+    void shouldKeepASecondOwnerOffASerialDiskDuringACall() throws Exception {
+        disk.isConcurrent = false;
+        FutureTask<Void> write = heldWrite(1);
+        try (timed;
+                DeadlineVdi impatient = timed.share(() -> new ParkingThread("next"), 50_000_000L, same -> same)) {
+            assertThrows(IOException.class, () -> impatient.write(0, ByteBuffer.wrap(new byte[] {9})));
+            disk.outcome.complete(null);
+            write.get();
+        }
+        disk.closed.get();
+    }
+
+    @Test
+    void shouldLeaveASharedDiskOpenForItsLastOwner() throws Exception {
+        try (DeadlineVdi next = timed.share(() -> new ParkingThread("next"), 60_000_000_000L, same -> same)) {
+            timed.close();
+            next.write(0, ByteBuffer.wrap(new byte[] {9}));
+            assertFalse(disk.closed.isDone());
+        }
+        disk.closed.get();
+        assertNull(timed.share(() -> new ParkingThread("late"), 1, same -> same));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.liveset.runtime.disk;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -63,6 +64,56 @@ public class ReopeningTest {
         first.mount(original);
 
         assertEquals("111", pass(8));
+    }
+
+    @Test
+    void shouldPassItsHandleToTheNextAgentWhereverTheNameLeads() {
+        pass(3);
+        byte[] replica = original.clone();
+        byte[] untouched = original.clone();
+        first.mounted = replica; // Its handle to the original still works.
+        first.switchAgents();
+
+        assertEquals("111", pass(10));
+        assertArrayEquals(untouched, replica);
+        assertEquals(1, first.open);
+        first.disks.close();
+        assertEquals(0, first.open);
+    }
+
+    @Test
+    void shouldRefuseAReplicaIfTheHandleThatWasPassedOnIsStale() {
+        pass(3);
+        first.mount(original.clone());
+        first.switchAgents();
+
+        for (int second = 0; second < 20; second++) {
+            assertEquals("011", pass(1));
+        }
+        first.mount(original);
+        assertEquals("111", pass(8));
+    }
+
+    @Test
+    void shouldPassATrialOnWithItsHandle() {
+        pass(3);
+        first.mount(original.clone());
+        assertEquals("011", pass(10));
+        first.switchAgents();
+
+        for (int second = 0; second < 10; second++) {
+            assertEquals("011", pass(1));
+        }
+    }
+
+    @Test
+    void shouldConfirmAPeersDiskAloneRightAfterASwitch() {
+        pass(3);
+        hosts.forEach(Host::switchAgents);
+        hosts.get(2).mount(null);
+        first.mount(original);
+
+        assertEquals("110", pass(10));
     }
 
     @Test
@@ -294,10 +345,10 @@ public class ReopeningTest {
             this.index = index;
             section.incarnation = 1;
             section.currentLiveset = POOL.allHosts();
-            start(false);
+            start(false, null);
         }
 
-        private void start(boolean resumes) {
+        private void start(boolean resumes, HostDisks.Former former) {
             HostPorts ports = new HostPorts(
                     POOL,
                     POOL.idOf(index),
@@ -309,7 +360,7 @@ public class ReopeningTest {
                     null,
                     next -> {},
                     null);
-            disks = new HostDisks(ports, machine, resumes);
+            disks = new HostDisks(ports, machine, resumes, former);
             store = new StatefileStore(new PoolCodec(POOL, index), 1, disks.statefile());
             store.ignoreStrangers();
             snapshot = new StatefileSnapshot(POOL.hostCount());
@@ -319,8 +370,18 @@ public class ReopeningTest {
 
         void resume(boolean hadStatefile) {
             disks.close();
-            start(true);
+            start(true, null);
             trial.resume(hadStatefile);
+        }
+
+        /** The resume record says that the agent had the statefile, which may be outdated. */
+        void switchAgents() {
+            HostDisks former = disks;
+            Runnable closeKept = former.keep();
+            former.close();
+            start(false, new HostDisks.Former(former, disk -> disk));
+            closeKept.run();
+            trial.resume(true);
         }
 
         /** Makes the handles stale. The name then leads to this disk, or nowhere if it is null. */

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Builds a member's agents, each with a heartbeat channel and a statefile of its own. They share the watchdog. */
+/** Builds a member's agents, each with a heartbeat channel of its own. They share the watchdog. */
 final class AgentFactory {
     private final MemberSettings settings;
     private final MemberWorld world;
@@ -49,8 +49,12 @@ final class AgentFactory {
         this.onChange = onChange;
     }
 
-    /** Throws {@link LivesetException} if the host cannot start now. Nothing is left open in that case. */
-    LivesetHost build(PoolConfig pool, HostId self) {
+    /**
+     * Throws {@link LivesetException} if the host cannot start now. Nothing is left open in that case.
+     *
+     * @param former the agent that has ended for this one, or null
+     */
+    LivesetHost build(PoolConfig pool, HostId self, LivesetHost former) {
         requireAdmitted(pool, self);
         LivesetHost.Builder builder = LivesetHost.builder()
                 .pool(pool, self)
@@ -60,6 +64,9 @@ final class AgentFactory {
                 .keys(settings.keys());
         if (onChange != null) {
             builder.goesOn(settings.runDirectory()).changes(onChange);
+        }
+        if (former != null) {
+            builder.takeDisksFrom(former);
         }
         if (isLetIn.getAsBoolean()) {
             builder.letIn();

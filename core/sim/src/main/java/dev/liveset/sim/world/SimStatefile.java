@@ -54,15 +54,18 @@ public final class SimStatefile {
     /** The requests that the agent is waiting for. */
     private final List<Effect> asked = new ArrayList<>();
 
-    /** @param liveset returns the liveset of the agent, which is empty unless it is a member */
-    SimStatefile(SimHost host, LongSupplier liveset) {
+    /**
+     * @param vdi the access of the whole process, whose handles may pass from one agent to the next
+     * @param liveset returns the liveset of the agent, which is empty unless it is a member
+     */
+    SimStatefile(SimHost host, SimVdi vdi, LongSupplier liveset) {
         this.host = host;
         this.queue = host.pool().queue();
         this.random = host.pool().random().split();
         this.settings = host.pool().settings();
         this.link = host.storage();
         this.disk = host.pool().disk();
-        this.vdi = new SimVdi(disk, link);
+        this.vdi = vdi;
         threads = new SimDiskThreads(queue, link, vdi, this::landHeld);
         // A copy that all members could rightly take, while the original stays writable, is outside the fault model.
         vdi.meetCopies(

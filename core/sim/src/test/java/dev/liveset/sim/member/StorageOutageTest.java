@@ -122,6 +122,17 @@ class StorageOutageTest {
     }
 
     @Test
+    void shouldReportAFailureOfTheDiskThatAnEarlierAgentHasOpened() {
+        try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
+            pass(pool.play("move-statefile 5"), 40);
+            pass(pool.play("fail-all-storage for 30"), 8);
+
+            assertTrue(
+                    problem(pool, Problem.Code.STORAGE_FAILING).orElseThrow().contains("cannot access the statefile"));
+        }
+    }
+
+    @Test
     void shouldNameTheHostThatHasAnotherDisk() {
         try (TestPool pool = pool(3, PoolConfig.Policy.XENSERVER)) {
             pass(pool.play("unmount all for 16", "mount-replica h2 for 70"), 60);
