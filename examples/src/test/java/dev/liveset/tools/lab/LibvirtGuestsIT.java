@@ -15,6 +15,7 @@ import dev.liveset.io.libvirt.LibvirtHypervisor;
 import dev.liveset.io.libvirt.LibvirtRoute;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmState;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,6 +124,30 @@ class LibvirtGuestsIT extends HypervisorContract {
         assertEquals(Set.of(vm.vm()), firstAnswer(hypervisor()));
         assertEquals(instance, instance(vm), "its guest has noticed nothing");
         hypervisor().stop(vm.vm(), PERMIT);
+    }
+
+    @Test
+    void shouldMigrateSeveralVmsAtOnceThroughOneSocket() throws Exception {
+        List<FutureTask<Void>> moves = new ArrayList<>();
+        for (VmRecord vm : vms()) {
+            hypervisor().start(vm, PERMIT);
+            moves.add(new FutureTask<>(() -> {
+                hypervisor().move(new VmMove(vm, PERMIT, host("h2"), Duration.ofMinutes(1)));
+                return null;
+            }));
+        }
+        List<Integer> instances = vms().stream().map(LibvirtGuestsIT::instance).toList();
+
+        moves.forEach(move -> new Thread(move).start());
+        for (FutureTask<Void> move : moves) {
+            move.get();
+        }
+
+        assertEquals(Set.of(), hypervisor().running());
+        assertEquals(instances, vms().stream().map(LibvirtGuestsIT::instance).toList(), "each has its own memory");
+        for (VmRecord vm : vms()) {
+            HYPERVISORS.get("h2").stop(vm.vm(), PERMIT);
+        }
     }
 
     /** What runs, as soon as libvirtd answers; until then calls fail. */

@@ -51,7 +51,6 @@ class PatchNightIT extends OperatorStory {
             serve(host);
         }
         order("ha return-vms yes");
-        order("ha moves-at-once 1"); // Each machine has one socket for incoming memory.
     }
 
     @Test

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param libvirtd the URI of the destination's libvirtd, for example {@code qemu+tls://h2/system}
  * @param memory the URI to which the guest's memory is sent, for example {@code tcp://10.0.1.2}; null lets the
- *     destination choose. With a fixed port or socket, set {@code moves-at-once} to 1, or two migrations can meet there
+ *     destination choose. Migrations take turns at a {@code unix:} socket. With a fixed port, set
+ *     {@code moves-at-once} to 1, or a second migration fails
  */
 @NullMarked
 public record LibvirtRoute(String libvirtd, @Nullable String memory) {

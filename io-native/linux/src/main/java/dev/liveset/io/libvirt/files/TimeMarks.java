@@ -6,9 +6,11 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -22,10 +24,14 @@ public final class TimeMarks {
     /** The list of a host that no longer renews it counts this long. */
     private static final long PLAIN_MILLIS = 60_000;
 
+    /** The mark of a migration that is no longer renewed counts this long. */
+    private static final long MIGRATION_MILLIS = 30_000;
+
     /** Some file systems keep only whole seconds. */
     private static final long ROUNDING_MILLIS = 2_000;
 
     private static final String PLAIN = "plain";
+    private static final String MIGRATIONS = "migrations";
     private static final String STARTING = ".starting";
     private static final String LOOKING = ".looking";
     private static final String MIRRORED = ".mirrored";
@@ -72,6 +78,45 @@ public final class TimeMarks {
         DomainFile.refresh(directory);
         long begun = path(other, STARTING).toFile().lastModified();
         return begun > 0 && path(own, STARTING).toFile().lastModified() - begun < START_MILLIS;
+    }
+
+    private Path path(String socket, UUID migration) {
+        return directory.resolve(MIGRATIONS).resolve(HomeRecord.digest(socket) + "." + migration);
+    }
+
+    /** Marks a migration to the socket with this URI, and returns whether it is the only one. */
+    public boolean beginMigration(String socket, UUID migration) throws IOException {
+        Path own = path(socket, migration);
+        directory.toFile().mkdir();
+        own.getParent().toFile().mkdir();
+        long now = Files.getLastModifiedTime(Files.write(own, new byte[0])).toMillis();
+        String start = HomeRecord.digest(socket);
+        File[] marks = own.getParent().toFile().listFiles((parent, name) -> name.startsWith(start));
+        if (marks == null) {
+            throw new IOException(own.getParent() + " cannot be listed");
+        }
+        for (File other : marks) {
+            if (!other.equals(own.toFile())) {
+                DomainFile.refresh(other.toPath());
+                if (now - other.lastModified() < MIGRATION_MILLIS) {
+                    return false;
+                }
+                other.delete();
+            }
+        }
+        return true;
+    }
+
+    public void renewMigration(String socket, UUID migration) {
+        try {
+            Files.write(path(socket, migration), new byte[] {'\n'}, StandardOpenOption.CREATE);
+        } catch (IOException e) {
+            // The mark outlasts the moment in which the migration connects, and only then can two be mixed up.
+        }
+    }
+
+    public void endMigration(String socket, UUID migration) {
+        path(socket, migration).toFile().delete();
     }
 
     /** Replaces a host's list of its running domains outside the pool. */
