@@ -14,18 +14,21 @@ import dev.liveset.io.libvirt.binding.LibvirtLibrary;
 import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +99,27 @@ class LibvirtHypervisorTest extends HypervisorContract {
                 .filter(sight -> sight.vm().equals(vm))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldStartAVmWhileItsStartCheckIsSlow() throws Exception {
+        VmRecord vm = driver.vm(1);
+        Path record = definitions.resolve(vm.vm() + ".run");
+        assertEquals(0, new ProcessBuilder("mkfifo", record.toString()).start().waitFor());
+        FutureTask<Optional<VmDefinition>> check = new FutureTask<>(() -> hypervisor.inspect(vm));
+        new Thread(check).start();
+
+        OutputStream pipe = Files.newOutputStream(record); // Opens when the check reads it.
+        try (pipe) {
+            Files.delete(record);
+            hypervisor.start(vm, PERMIT);
+            assertTrue(hypervisor.running().contains(vm.vm()));
+            assertFalse(check.isDone());
+        }
+
+        assertEquals("", check.get().orElseThrow().obstacle());
+        hypervisor.stop(vm.vm(), PERMIT);
     }
 
     @Test
