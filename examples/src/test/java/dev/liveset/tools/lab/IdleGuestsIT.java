@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Idle guests cost few calls, and their changes are still noticed at once. Calls are counted in libvirtd's log. Time is
- * counted in rounds of the mirror, each of which begins with one listing, so a busy machine changes no result.
+ * Idle guests cost few calls, and their changes are still noticed at once. Calls are counted in libvirtd's log and by
+ * strace. Time is counted in rounds of the mirror, each of which begins with one listing, so a busy machine changes no result.
  */
 @Tag("slow")
 @Timeout(120)
@@ -47,6 +47,9 @@ class IdleGuestsIT {
     private static final int LIST = 273;
 
     private static final int LOOK_UP = 24;
+
+    /** The goal of 15,000 calls a minute, at two rounds a second. */
+    private static final int SHARE_CALLS_PER_ROUND = 125;
 
     @TempDir
     static Path directory;
@@ -177,6 +180,55 @@ class IdleGuestsIT {
     }
 
     @Test
+    void shouldNotLookAtTheFilesOfEachIdleGuestInEachRound() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/strace")), "needs strace");
+        for (int round = 0; round < 8; round++) { // Until the directory is known to have settled.
+            askAsTheAgentDoes();
+            awaitRounds(1);
+        }
+        awaitIdle();
+        int looks = 8;
+        int before = listings();
+        List<String> calls = callsOnTheShare(() -> {
+            for (int look = 0; look < looks; look++) {
+                askAsTheAgentDoes();
+                awaitRounds(1);
+            }
+            return null;
+        });
+
+        int rounds = Math.max(looks, listings() - before - 2 * looks);
+        long ofQuietest = VMS.stream()
+                .mapToLong(vm -> calls.stream()
+                        .filter(call -> call.contains(vm.vm().toString()))
+                        .count())
+                .min()
+                .orElseThrow();
+        assertTrue(ofQuietest > 0 && ofQuietest < rounds, ofQuietest + " calls for one guest in " + rounds + " rounds");
+        assertTrue(calls.size() <= SHARE_CALLS_PER_ROUND * rounds, calls.size() + " calls in " + rounds + " rounds");
+    }
+
+    /** Returns this process's system calls on the definitions, the images and their stamps, as the benchmark counts them. */
+    private static List<String> callsOnTheShare(Callable<Void> work) throws Exception {
+        Path trace = Path.of(file("trace"));
+        String pid = Long.toString(ProcessHandle.current().pid());
+        Process strace = new ProcessBuilder("strace", "-f", "-y", "-s0", "-e", "trace=%file,%desc", "-o", trace.toString(), "-p", pid)
+                .redirectErrorStream(true)
+                .redirectOutput(Path.of(file("tracer")).toFile())
+                .start();
+        try {
+            await(() -> !strace.isAlive() || Files.readString(Path.of(file("tracer"))).contains("attached"));
+            assumeTrue(strace.isAlive(), "strace may not attach to this process");
+            work.call();
+        } finally {
+            strace.destroy();
+            strace.waitFor();
+        }
+        Pattern onShare = Pattern.compile(Pattern.quote(pair.machines.definitions().toString()) + "|" + Pattern.quote(directory.toString()) + "(/vm|/\\.liveset|[\">])");
+        return Files.readAllLines(trace, StandardCharsets.ISO_8859_1).stream().filter(onShare.asPredicate()).toList();
+    }
+
+    @Test
     void shouldMirrorWhatLibvirtHasNoEventFor() throws Exception {
         virsh("snapshot-create-as vm0 bare --no-metadata --disk-only --diskspec vda,file=" + file("top"));
         assertNoticed("a snapshot without metadata", () -> has(0, ".xml", file("top")));
@@ -197,15 +249,18 @@ class IdleGuestsIT {
     }
 
     @Test
-    void shouldPassOnAReplacedFileAtOnceAndAnEditInPlaceInItsTurn() throws Exception {
+    void shouldPassOnAReplacedFileAtOnceAndAnEditInPlaceWithinFourRounds() throws Exception {
         Files.writeString(Path.of(file("edit")), titled(5, "replaced"));
         Files.move(Path.of(file("edit")), shared(5, ".xml"), StandardCopyOption.ATOMIC_MOVE);
         assertNoticed(
                 "a replaced file", () -> virsh("desc vm5 --config --title").contains("replaced"));
 
-        awaitRounds(6); // Until the directory is known to have settled.
-        Files.writeString(shared(6, ".xml"), titled(6, "overwritten"));
-        await(() -> virsh("desc vm6 --config --title").contains("overwritten"));
+        for (int number : List.of(6, 11)) {
+            awaitRounds(6); // Until the directory is known to have settled.
+            Files.writeString(shared(number, ".xml"), titled(number, "overwritten"));
+            awaitRounds(3);
+            assertNoticed("an edit in place", () -> virsh("desc vm" + number + " --config --title").contains("overwritten"));
+        }
     }
 
     private static String titled(int number, String title) throws IOException {

@@ -17,6 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * the files that libvirtd saves, and the time of the shared directory. Only {@link #onEvent} is thread-safe.
  */
 final class ChangeSigns implements AutoCloseable {
+    /** An edit in place leaves the directory's time alone, so each definition gets a look of its own this often. */
+    private static final int ROUNDS_PER_LOOK = 4;
+
     private final LibvirtHost host;
     private final LibvirtWatch saves;
     private final DirectoryWatch directory;
@@ -31,6 +34,7 @@ final class ChangeSigns implements AutoCloseable {
     private boolean mayHaveMissed;
     private long directoryVersion;
     private boolean hasLooked;
+    private long round;
 
     ChangeSigns(LibvirtHost host) {
         this.host = host;
@@ -52,6 +56,7 @@ final class ChangeSigns implements AutoCloseable {
         mayHaveMissed = !saved.isComplete() || session != eventSession;
         eventSession = session;
         hasLooked = false;
+        round++;
     }
 
     /** Whether libvirt has given a sign for the domain, or signs may have been lost. */
@@ -82,6 +87,9 @@ final class ChangeSigns implements AutoCloseable {
             }
             directoryVersion = version;
             hasLooked = true;
+        }
+        if (round % ROUNDS_PER_LOOK == 0) {
+            versions.computeIfPresent(vm, (any, known) -> host.files.hasDefinitionOf(vm, known) ? known : null);
         }
         return versions.computeIfAbsent(vm, host.files::versions);
     }

@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt.checks;
 
 import dev.liveset.VmId;
+import dev.liveset.io.libvirt.files.DomainFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,15 +13,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 
 /**
- * Notices that the path of an image leads to another file than at the VM's last start check. The hook relies on that
- * check, which a large pool repeats only every few minutes. One thread at a time may call this, and no call blocks.
+ * Notices that a VM's data is not as at its last start check: the path of an image leads to another file, a stamp or the
+ * firmware state has changed, or a stopped VM's image was written, as by a rebase. The hook and the repair of stamps rely
+ * on that check, which a large pool repeats only every few minutes. One thread at a time may call this, and no call blocks.
  */
 final class ImageWatch {
     static final long SWEEP_NANOS = 20_000_000_000L;
 
+    /** A running VM writes to its images, so only their file keys count. */
+    private record Seen(Map<Path, Object> fileKeys, Map<Path, Object> versions) {}
+
     private final Executor threads;
-    /** The file key of each image. */
-    private final Map<VmId, Map<Path, Object>> images = new ConcurrentHashMap<>();
+    private final Map<VmId, Seen> images = new ConcurrentHashMap<>();
 
     private final Set<VmId> replaced = ConcurrentHashMap.newKeySet();
     private FutureTask<Void> sweep;
@@ -31,8 +35,10 @@ final class ImageWatch {
         sweptNanos = nowNanos;
     }
 
-    void watch(VmId vm, GuardedDisks disks) {
-        images.put(vm, disks.files());
+    void watch(VmId vm, StartCheck check) {
+        Map<Path, Object> fileKeys = check.guarded().files();
+        fileKeys.keySet().removeAll(check.versions().keySet());
+        images.put(vm, new Seen(fileKeys, check.versions()));
     }
 
     void forget(VmId vm) {
@@ -46,7 +52,7 @@ final class ImageWatch {
         } else if (sweep != null && !sweep.isDone()) {
             return false;
         }
-        FutureTask<Void> next = new FutureTask<>(() -> images.forEach(this::compare), null);
+        FutureTask<Void> next = new FutureTask<>(this::compareAll, null);
         threads.execute(next);
         sweep = next;
         sweptNanos = nowNanos;
@@ -60,11 +66,23 @@ final class ImageWatch {
         return found;
     }
 
-    private void compare(VmId vm, Map<Path, Object> files) {
-        if (!files.entrySet().stream().allMatch(file -> leadsTo(file.getKey(), file.getValue()))
-                && images.remove(vm, files)) {
-            replaced.add(vm);
-        }
+    private void compareAll() {
+        images.values().stream()
+                .flatMap(seen -> seen.versions.keySet().stream())
+                .map(Path::getParent)
+                .distinct()
+                .forEach(DomainFile::refresh);
+        images.forEach((vm, seen) -> {
+            if (!isUnchanged(seen) && images.remove(vm, seen)) {
+                replaced.add(vm);
+            }
+        });
+    }
+
+    private static boolean isUnchanged(Seen seen) {
+        return seen.fileKeys.entrySet().stream().allMatch(file -> leadsTo(file.getKey(), file.getValue()))
+                && seen.versions.entrySet().stream()
+                        .allMatch(file -> DomainFile.version(file.getKey()).equals(file.getValue()));
     }
 
     private static boolean leadsTo(Path image, Object fileKey) {

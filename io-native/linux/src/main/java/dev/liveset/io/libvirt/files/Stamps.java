@@ -104,6 +104,18 @@ public final class Stamps {
         return target;
     }
 
+    /** Returns the stamps and the firmware state, whose loss or change could alter a verdict. */
+    List<Path> files() {
+        List<Path> files = new ArrayList<>();
+        for (Place place : places.keySet()) {
+            files.addAll(place.stampFiles);
+            if (!place.what.equals(DISKS)) {
+                files.add(place.path);
+            }
+        }
+        return files;
+    }
+
     /** Returns the places at which this host does not see the copy that the VM used last. */
     List<Place> unseen(Map<String, String> recorded) {
         return places.keySet().stream()

@@ -9,14 +9,20 @@ import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.LibvirtLibrary;
 import dev.liveset.io.libvirt.binding.LibvirtLinks;
 import dev.liveset.io.libvirt.binding.TestDriver;
+import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
+import dev.liveset.io.libvirt.files.RunRecord;
+import dev.liveset.io.libvirt.files.Stamps;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import dev.liveset.io.libvirt.home.PoolContact;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +43,7 @@ class InspectionsTest {
     private long nowNanos;
     private TestDriver driver;
     private LibvirtLinks libvirtd;
+    private LibvirtHost host;
     private Inspections inspections;
     private Path image;
 
@@ -50,7 +57,7 @@ class InspectionsTest {
         Path definitions = Files.createDirectory(root.resolve("domains"));
         driver = new TestDriver(definitions);
         libvirtd = new LibvirtLinks(TestDriver.URI, Duration.ofMinutes(1), Map.of());
-        LibvirtHost host = new LibvirtHost(
+        host = new LibvirtHost(
                 libvirtd, definitions, new LibvirtPaths(root, TestDriver.URI), new PoolContact(warning -> {}));
         StartHook hook = new StartHook(new LibvirtPaths(root, "qemu:///system"));
         hook.install();
@@ -65,7 +72,7 @@ class InspectionsTest {
                         .replace("'test'", "'qemu'") // A domain of the mock driver never has an obstacle.
                         .replace(
                                 "</domain>",
-                                "<devices><disk type='file'><source file='" + image
+                                "<devices><disk type='file'><driver type='qcow2'/><source file='" + image
                                         + "'/><target dev='vda'/><readonly/></disk></devices></domain>"));
     }
 
@@ -109,6 +116,38 @@ class InspectionsTest {
 
         Files.delete(image);
         assertNotEquals("", obstacleAfter(ImageWatch.SWEEP_NANOS));
+    }
+
+    @Test
+    void shouldGuardTheNewBaseOfAnImageThatWasRebasedByHand() throws Exception {
+        assertEquals("", obstacleAfter(0));
+        Path base = Files.createFile(root.resolve("base"));
+        byte[] name = base.toString().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer header = ByteBuffer.allocate(4096).putInt(0x514649fb).putInt(3);
+        header.putLong(512).putInt(name.length).put(512, name);
+        Files.write(image, header.array());
+
+        assertEquals("", obstacleAfter(ImageWatch.SWEEP_NANOS));
+        assertTrue(Files.readString(guarded()).contains(base.toString()));
+    }
+
+    @Test
+    void shouldBarAMigrationSoonAfterTheStampsHaveGone() throws Exception {
+        Path shared = Files.createDirectory(root.resolve("images"));
+        Path disk = Files.createFile(shared.resolve("disk"));
+        driver.define(VM, Files.readString(root.resolve("domains/" + VM + ".xml"))
+                .replace(image.toString(), disk.toString())
+                .replace("<readonly/>", ""));
+        Xml definition = host.files.parse(VM);
+        Map<String, String> stamps = new Stamps(host.firmware, host.paths, definition).write(Map.of(), true, List.of());
+        host.files.write(VM, RunRecord.first("run", definition, definition, Optional.empty()).withStamps(stamps), () -> {});
+        assertEquals("", obstacleAfter(0));
+        assertFalse(isBarred());
+
+        new Stamps(host.firmware, host.paths, definition).remove();
+
+        assertTrue(obstacleAfter(ImageWatch.SWEEP_NANOS).contains("old copy"));
+        assertTrue(isBarred());
     }
 
     @Test
