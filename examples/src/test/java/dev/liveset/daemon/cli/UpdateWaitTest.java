@@ -20,6 +20,7 @@ import dev.liveset.sim.TestPool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the update of h2 keeps waiting, after a request has failed. */
 @Tag("slow")
@@ -40,6 +43,7 @@ class UpdateWaitTest {
     private final UpdateWait emptying = new UpdateWait("h2", HostView.State.ENTERING_MAINTENANCE);
     private final UpdateWait returning = new UpdateWait("h2", HostView.State.ONLINE);
     private String unableToStop = "";
+    private String unableToStart = "";
     private TestPool pool;
     private UUID db;
 
@@ -124,6 +128,49 @@ class UpdateWaitTest {
         assertFalse(goesOn(returning));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"best-effort", "none"})
+    void shouldNotWaitForAVmThatHadEndedAndIsNotRestarted(String protection) {
+        pool.await(operations().setVm(db, Map.of("protection", protection))).orThrow();
+        pool.host("h2").crashVm(db);
+        pool.run(Duration.ofSeconds(10));
+        assertEquals(List.of(), hopeless("h1", "h2"));
+
+        empty();
+        after(operations().endMaintenance(h2()), 1);
+
+        assertEquals(CommandResult.OK, pool.await(operations().awaitReturn(h2())));
+    }
+
+    @Test
+    void shouldNameBeforehandAVmThatFailsToStart() {
+        pool.await(operations().setVm(db, Map.of("hosts", "h2", "maintenance", "stop"))).orThrow();
+        unableToStart = "db";
+        pool.host("h2").crashVm(db);
+        pool.run(Duration.ofSeconds(45));
+
+        for (int second = 0; second < 120; second++) {
+            pool.run(Duration.ofSeconds(1));
+            assertEquals(List.of("db"), hopeless("h1", "h2"), () -> pool.await(pool.member("h1").view()).vm(db).orElseThrow().whyNotRunning().toString());
+        }
+        assertEquals(List.of(), hopeless("h1"));
+    }
+
+    @Test
+    void shouldResumeAlthoughAVmIsDownUntilItsHostIsBack() {
+        pool.await(operations().setVm(db, Map.of("hosts", "h2", "maintenance", "stop"))).orThrow();
+
+        empty();
+
+        assertEquals(List.of(), hopeless("h1", "h2"));
+    }
+
+    private List<String> hopeless(String... hosts) {
+        return UpdateWait.hopeless(pool.await(pool.member("h1").view()), List.of(hosts)).stream()
+                .map(VmView::name)
+                .toList();
+    }
+
     private void empty() {
         pool.await(pool.member("h1").enterMaintenance(h2()));
     }
@@ -159,6 +206,9 @@ class UpdateWaitTest {
 
         @Override
         public void start(VmRecord vm, Permit permit) throws Exception {
+            if (vm.name().equals(unableToStart)) {
+                throw new IOException("its image is gone");
+            }
             host.hypervisor().start(vm, permit);
         }
 

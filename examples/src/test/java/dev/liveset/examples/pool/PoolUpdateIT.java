@@ -184,6 +184,15 @@ class PoolUpdateIT {
         assertHas(succeeds(lineAfter("To bring it back as it is: ", said)), "alpha is online");
     }
 
+    @Test
+    void shouldSayWhereItStoppedIfTheNoteForTheLocalBootCannotBeRemoved() throws Exception {
+        String said = fails(UPDATE + NOTED + "--reboot-by 'rm alpha/on; mkdir -p alpha/on/full; false' alpha");
+        shell.done("rm -r alpha/on");
+        assertHas(said, "has failed on alpha", "Delete ", "the reboot is not confirmed");
+
+        assertHas(succeeds(lineAfter("To bring it back as it is: ", said)), "alpha is online");
+    }
+
     private static String on(String command) {
         return "on alpha " + command;
     }

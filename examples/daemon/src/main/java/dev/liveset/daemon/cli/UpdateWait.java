@@ -6,6 +6,7 @@ import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -13,6 +14,10 @@ import java.util.UUID;
  * 15 minutes, and a backup can take hours.
  */
 final class UpdateWait {
+    /** The reasons of a VM that is down, and that no host's return will bring up. */
+    private static final Set<Problem.Code> FAILED_STARTS = Set.of(
+            Problem.Code.VM_START_FAILED, Problem.Code.VM_START_FAILING, Problem.Code.VM_KEEPS_ENDING, Problem.Code.VM_DISK_LOCKED);
+
     private final String name;
     private final HostView.State expected;
     private boolean hasSpareRound = true;
@@ -21,6 +26,15 @@ final class UpdateWait {
     UpdateWait(String name, HostView.State expected) {
         this.name = name;
         this.expected = expected;
+    }
+
+    /** Returns the VMs that fail to start already, and that the return of one of these hosts could wait for in vain. */
+    static List<VmView> hopeless(PoolView view, List<String> hosts) {
+        return view.vms().stream()
+                .filter(vm -> vm.shouldRun()
+                        && vm.whyNotRunning().filter(why -> FAILED_STARTS.contains(why.code())).isPresent()
+                        && vm.allowedHosts().stream().map(HostView::name).anyMatch(hosts::contains))
+                .toList();
     }
 
     /**

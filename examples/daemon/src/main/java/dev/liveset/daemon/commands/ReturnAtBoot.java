@@ -17,11 +17,11 @@ public record ReturnAtBoot(Path stateDirectory) {
     }
 
     public void write() throws IOException {
-        Files.write(file(), new byte[0]);
-    }
-
-    public void remove() throws IOException {
-        Files.deleteIfExists(file());
+        try {
+            Files.write(file(), new byte[0]);
+        } catch (IOException e) {
+            throw new IOException(file() + " cannot be written: " + IoReason.of(e) + ".", e);
+        }
     }
 
     /** Called when a daemon begins. If it ends before the host is let in, the note stays for the next one. */
@@ -34,7 +34,7 @@ public record ReturnAtBoot(Path stateDirectory) {
     /** Also called when the host has joined, so that a note without a reboot cannot end a later maintenance. */
     public void discard(Consumer<String> warnings) {
         try {
-            remove();
+            Files.deleteIfExists(file());
         } catch (IOException e) {
             warnings.accept("Delete " + file() + ", or a reboot ends this host's next maintenance: " + IoReason.of(e));
         }
