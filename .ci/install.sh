@@ -62,6 +62,7 @@ install_for() {
             install_optional etcd etcd-server
             install_optional ip iproute2
             install_optional python3 python3
+            install_optional strace strace
             unpack_promtool
             ;;
         simulations | planted | seeds | models) install_optional spin spin gcc libc6-dev ;;

@@ -14,6 +14,7 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmBusyException;
 import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmMove;
+import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
@@ -151,7 +152,7 @@ class UpdateWaitTest {
 
         for (int second = 0; second < 120; second++) {
             pool.run(Duration.ofSeconds(1));
-            assertEquals(List.of("db"), hopeless("h1", "h2"), () -> pool.await(pool.member("h1").view()).vm(db).orElseThrow().whyNotRunning().toString());
+            assertEquals(List.of("db"), hopeless("h1", "h2"), "second " + second);
         }
         assertEquals(List.of(), hopeless("h1"));
     }
@@ -207,7 +208,7 @@ class UpdateWaitTest {
         @Override
         public void start(VmRecord vm, Permit permit) throws Exception {
             if (vm.name().equals(unableToStart)) {
-                throw new IOException("its image is gone");
+                throw new VmNotStartedException("its image is gone");
             }
             host.hypervisor().start(vm, permit);
         }

@@ -23,6 +23,7 @@ class HookInstallationIT {
             pool       = Hooked
             generation = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b7a
             statefile  = statefile
+            vms        = 4
             timings    = fast
             host.alpha = 00000000-0000-4000-8000-00000000000a 127.0.0.1:21694
             name       = alpha
