@@ -145,13 +145,21 @@ class UpdateWaitTest {
 
     @Test
     void shouldNameBeforehandAVmThatFailsToStart() {
-        pool.await(operations().setVm(db, Map.of("hosts", "h2", "maintenance", "stop"))).orThrow();
+        pool.await(operations().setVm(db, Map.of("hosts", "h2", "maintenance", "stop")))
+                .orThrow();
         unableToStart = "db";
         pool.host("h2").crashVm(db);
         pool.run(Duration.ofSeconds(45));
 
         for (int second = 0; second < 120; second++) {
             pool.run(Duration.ofSeconds(1));
+            for (int more = 0;
+                    more < 10
+                            && UpdateWait.isStartOpen(
+                                    pool.await(pool.member("h1").view()));
+                    more++) {
+                pool.run(Duration.ofSeconds(1));
+            }
             assertEquals(List.of("db"), hopeless("h1", "h2"), "second " + second);
         }
         assertEquals(List.of(), hopeless("h1"));
@@ -159,7 +167,8 @@ class UpdateWaitTest {
 
     @Test
     void shouldResumeAlthoughAVmIsDownUntilItsHostIsBack() {
-        pool.await(operations().setVm(db, Map.of("hosts", "h2", "maintenance", "stop"))).orThrow();
+        pool.await(operations().setVm(db, Map.of("hosts", "h2", "maintenance", "stop")))
+                .orThrow();
 
         empty();
 

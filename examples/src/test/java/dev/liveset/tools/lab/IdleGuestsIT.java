@@ -212,20 +212,26 @@ class IdleGuestsIT {
     private static List<String> callsOnTheShare(Callable<Void> work) throws Exception {
         Path trace = Path.of(file("trace"));
         String pid = Long.toString(ProcessHandle.current().pid());
-        Process strace = new ProcessBuilder("strace", "-f", "-y", "-s0", "-e", "trace=%file,%desc", "-o", trace.toString(), "-p", pid)
+        Process strace = new ProcessBuilder(
+                        "strace", "-f", "-y", "-s0", "-e", "trace=%file,%desc", "-o", trace.toString(), "-p", pid)
                 .redirectErrorStream(true)
                 .redirectOutput(Path.of(file("tracer")).toFile())
                 .start();
         try {
-            await(() -> !strace.isAlive() || Files.readString(Path.of(file("tracer"))).contains("attached"));
+            await(() -> !strace.isAlive()
+                    || Files.readString(Path.of(file("tracer"))).contains("attached"));
             assumeTrue(strace.isAlive(), "strace may not attach to this process");
             work.call();
         } finally {
             strace.destroy();
             strace.waitFor();
         }
-        Pattern onShare = Pattern.compile(Pattern.quote(pair.machines.definitions().toString()) + "|" + Pattern.quote(directory.toString()) + "(/vm|/\\.liveset|[\">])");
-        return Files.readAllLines(trace, StandardCharsets.ISO_8859_1).stream().filter(onShare.asPredicate()).toList();
+        Pattern onShare =
+                Pattern.compile(Pattern.quote(pair.machines.definitions().toString()) + "|"
+                        + Pattern.quote(directory.toString()) + "(/vm|/\\.liveset|[\">])");
+        return Files.readAllLines(trace, StandardCharsets.ISO_8859_1).stream()
+                .filter(onShare.asPredicate())
+                .toList();
     }
 
     @Test
@@ -259,7 +265,9 @@ class IdleGuestsIT {
             awaitRounds(6); // Until the directory is known to have settled.
             Files.writeString(shared(number, ".xml"), titled(number, "overwritten"));
             awaitRounds(3);
-            assertNoticed("an edit in place", () -> virsh("desc vm" + number + " --config --title").contains("overwritten"));
+            assertNoticed(
+                    "an edit in place",
+                    () -> virsh("desc vm" + number + " --config --title").contains("overwritten"));
         }
     }
 

@@ -16,7 +16,10 @@ import java.util.UUID;
 final class UpdateWait {
     /** The reasons of a VM that is down, and that no host's return will bring up. */
     private static final Set<Problem.Code> FAILED_STARTS = Set.of(
-            Problem.Code.VM_START_FAILED, Problem.Code.VM_START_FAILING, Problem.Code.VM_KEEPS_ENDING, Problem.Code.VM_DISK_LOCKED);
+            Problem.Code.VM_START_FAILED,
+            Problem.Code.VM_START_FAILING,
+            Problem.Code.VM_KEEPS_ENDING,
+            Problem.Code.VM_DISK_LOCKED);
 
     private final String name;
     private final HostView.State expected;
@@ -28,11 +31,21 @@ final class UpdateWait {
         this.expected = expected;
     }
 
+    /** Whether a start is under way. A VM that keeps failing looks sound during each attempt. */
+    static boolean isStartOpen(PoolView view) {
+        return view.vms().stream()
+                .anyMatch(vm -> vm.state() == VmView.State.UNKNOWN
+                        || vm.state() == VmView.State.STARTING
+                                && vm.whyNotRunning().isEmpty());
+    }
+
     /** Returns the VMs that fail to start already, and that the return of one of these hosts could wait for in vain. */
     static List<VmView> hopeless(PoolView view, List<String> hosts) {
         return view.vms().stream()
                 .filter(vm -> vm.shouldRun()
-                        && vm.whyNotRunning().filter(why -> FAILED_STARTS.contains(why.code())).isPresent()
+                        && vm.whyNotRunning()
+                                .filter(why -> FAILED_STARTS.contains(why.code()))
+                                .isPresent()
                         && vm.allowedHosts().stream().map(HostView::name).anyMatch(hosts::contains))
                 .toList();
     }

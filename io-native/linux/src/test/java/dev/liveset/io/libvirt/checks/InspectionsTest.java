@@ -135,12 +135,17 @@ class InspectionsTest {
     void shouldBarAMigrationSoonAfterTheStampsHaveGone() throws Exception {
         Path shared = Files.createDirectory(root.resolve("images"));
         Path disk = Files.createFile(shared.resolve("disk"));
-        driver.define(VM, Files.readString(root.resolve("domains/" + VM + ".xml"))
-                .replace(image.toString(), disk.toString())
-                .replace("<readonly/>", ""));
+        driver.define(
+                VM,
+                Files.readString(root.resolve("domains/" + VM + ".xml"))
+                        .replace(image.toString(), disk.toString())
+                        .replace("<readonly/>", ""));
         Xml definition = host.files.parse(VM);
         Map<String, String> stamps = new Stamps(host.firmware, host.paths, definition).write(Map.of(), true, List.of());
-        host.files.write(VM, RunRecord.first("run", definition, definition, Optional.empty()).withStamps(stamps), () -> {});
+        host.files.write(
+                VM,
+                RunRecord.first("run", definition, definition, Optional.empty()).withStamps(stamps),
+                () -> {});
         assertEquals("", obstacleAfter(0));
         assertFalse(isBarred());
 
