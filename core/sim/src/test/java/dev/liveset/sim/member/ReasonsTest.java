@@ -2,6 +2,7 @@ package dev.liveset.sim.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.codec.PoolKeys;
@@ -362,6 +363,29 @@ class ReasonsTest extends ShippedPool {
                 .filter(event -> event.type() == type)
                 .map(JournalEvent::message)
                 .toList();
+    }
+
+    /** h4 is not the master, and looks only once in each round, so its copy of h2's manifest is older than the start. */
+    @Test
+    void shouldKnowAVmThatMigratesRightAfterItsStart() {
+        begin(4);
+        UUID db = add("db", 4);
+        for (int round = 0; round < 8; round++) {
+            pass(3);
+            pool.await(pool.member("h4").view());
+            done(operations().start(db, id("h2")).written());
+            pool.runUntil(() -> pool.hostOf(db).isPresent());
+            var emptied = operations().beginMaintenanceAnyway(id("h2"));
+            pool.run(Duration.ofMillis(40 * round));
+
+            VmView seen = pool.await(pool.member("h4").view()).vm(db).orElseThrow();
+            assertEquals("h2", seen.host().orElseThrow().name(), seen::toString);
+            assertNotEquals(VmView.State.UNKNOWN, seen.state());
+            done(emptied);
+            done(operations().endMaintenance(id("h2")));
+            done(operations().awaitReturn(id("h2")));
+            done(operations().stop(db).done());
+        }
     }
 
     @Test
