@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -376,6 +377,19 @@ class PlantedBugTest {
                 .eventsOfSafeFailure(1)
                 .isEmpty());
         assertTrue(sound.eventsOfSafeFailure(1).isEmpty());
+    }
+
+    @Test
+    @Tag("release")
+    void shouldNotCallASilentlyLostCommandSafe() {
+        Simulation broken = simulation(PlantedBug.RESTORE_NOT_NOTICED, 3).withBug(PlantedBug.RESTORE_NOT_NOTICED).withOperations();
+        long seed = LongStream.range(54, 54 + OPERATION_SEEDS)
+                .filter(each -> String.valueOf(broken.run(each).violation()).contains("undone without a warning"))
+                .findFirst()
+                .orElseThrow();
+
+        assertEquals("VmsRun", broken.run(seed).violation().checker());
+        assertTrue(broken.eventsOfSafeFailure(seed).isEmpty());
     }
 
     @Test

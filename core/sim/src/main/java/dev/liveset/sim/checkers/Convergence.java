@@ -13,6 +13,8 @@ import dev.liveset.sim.world.SimPool;
  * be online in one liveset with one master, and the master must accept commands.
  */
 public final class Convergence {
+    public static final String SEVERAL_MASTERS = "several hosts hold the master lock";
+
     private final SimPool pool;
 
     public Convergence(SimPool pool) {
@@ -46,9 +48,13 @@ public final class Convergence {
         pool.configs().followOnlineHosts();
         int master = pool.diskView().lockHolder(expected);
         if (master < 0) {
-            return master == -1 ? "there is no master" : "several hosts hold the master lock";
+            return master == -1 ? "there is no master" : SEVERAL_MASTERS;
         }
         return "";
+    }
+
+    public boolean hasSeveralMasters() {
+        return pool.diskView().lockHolder(meantToRun()) < -1;
     }
 
     /** Returns whether every expected host is online, and none is in fault handling or under rule 2. */

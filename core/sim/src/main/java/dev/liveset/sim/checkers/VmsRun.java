@@ -34,27 +34,47 @@ public final class VmsRun {
         return pool.tally().exempts(Exemption.MASTER_WAITS_FOR_A_LOST_MANIFEST, lostManifests.holdUpMaster());
     }
 
-    /** Describes the first VM that is in the wrong state. The result is empty if there is none. */
-    public String missing() {
+    /**
+     * Describes a command that was silently lost, or a VM that runs too often. The result is empty if there is none.
+     *
+     * @param haveHostsSettled if not, the pool may have had no chance to stop a VM
+     */
+    public String breach(boolean haveHostsSettled) {
         if (commands.lostInSilence() != null) {
             return "VM commands were undone without a warning: '" + commands.lostInSilence() + "'";
         }
-        PoolTable table = pool.changes().table();
-        for (VmRecord vm : table.vms()) {
-            int copies = 0;
-            for (SimHost host : pool.hosts()) {
-                // A VM that the hypervisor started by itself is left alone if it was shut down, or if no agent looks
-                // after its machine.
-                boolean unasked =
-                        (!mayRun(vm) || isUnmanaged(host)) && host.hypervisor().startedByItself(vm.vm());
-                copies += host.hypervisor().runs(vm.vm())
-                                && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked)
-                        ? 1
-                        : 0;
-            }
-            if (copies > (mayRun(vm) ? 1 : 0)) {
+        for (VmRecord vm : pool.changes().table().vms()) {
+            if (haveHostsSettled && copies(vm) > (mayRun(vm) ? 1 : 0)) {
                 return "VM " + vm.name() + (mayRun(vm) ? " runs twice" : " still runs");
             }
+        }
+        return "";
+    }
+
+    private int copies(VmRecord vm) {
+        int copies = 0;
+        for (SimHost host : pool.hosts()) {
+            // A VM that the hypervisor started by itself is left alone if it was shut down, or if no agent looks
+            // after its machine.
+            boolean unasked =
+                    (!mayRun(vm) || isUnmanaged(host)) && host.hypervisor().startedByItself(vm.vm());
+            copies += host.hypervisor().runs(vm.vm())
+                            && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked)
+                    ? 1
+                    : 0;
+        }
+        return copies;
+    }
+
+    /** Describes a VM that is in the wrong state. The result is empty if there is none. */
+    public String missing() {
+        String breach = breach(true);
+        if (!breach.isEmpty()) {
+            return breach;
+        }
+        PoolTable table = pool.changes().table();
+        for (VmRecord vm : table.vms()) {
+            int copies = copies(vm);
             if (copies == 0 && mustRun(vm, table)) {
                 return "VM " + vm.name() + " does not run";
             }

@@ -108,12 +108,24 @@ public final class FinalCheck {
                 case AT_REST -> {
                     return watch.sinceNanos();
                 }
-                case TOO_LATE -> reportUnsettled(ofHosts.isEmpty() ? "VmsRun" : "Convergence", missing, complete);
+                case TOO_LATE -> {
+                    reportUnsettled(ofHosts.isEmpty() ? "VmsRun" : "Convergence", missing, complete);
+                    reportBreach(ofHosts.isEmpty(), complete);
+                    return -1;
+                }
                 case GOES_ON -> {}
             }
             pool.runUntil(now + LOOK_NANOS);
         }
         return -1;
+    }
+
+    /** Some ways of failing to settle are unsafe. This matters to a run that claims only safety. */
+    private void reportBreach(boolean haveHostsSettled, boolean complete) {
+        String breach = hosts.hasSeveralMasters() ? Convergence.SEVERAL_MASTERS : vms.breach(haveHostsSettled);
+        if (!breach.isEmpty()) {
+            reportUnsettled("SafeAtTheEnd", breach, complete);
+        }
     }
 
     private void reportUnsettled(String checker, String missing, boolean complete) {

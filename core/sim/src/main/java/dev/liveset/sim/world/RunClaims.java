@@ -2,6 +2,7 @@ package dev.liveset.sim.world;
 
 import dev.liveset.sim.parts.EventQueue;
 import java.util.Locale;
+import java.util.Set;
 
 /** Tracks what a run guarantees, and the first rule that was violated. That violation ends the run. */
 public final class RunClaims {
@@ -13,11 +14,16 @@ public final class RunClaims {
         }
     }
 
+    /** The checkers that judge availability. Any other counts as one of safety. */
+    private static final Set<String> AVAILABILITY =
+            Set.of("Convergence", "VmsRun", "BlastRadius", "NeedlessReset", "FailoverInTime");
+
     private final EventQueue queue;
     private final SimLog log;
     private final RunTally tally;
     private Failure violation;
     private String claimsNothing;
+    private Set<String> ignored = Set.of();
 
     RunClaims(EventQueue queue, SimLog log, RunTally tally) {
         this.queue = queue;
@@ -39,8 +45,13 @@ public final class RunClaims {
         return claimsNothing;
     }
 
+    /** Lets the run go on after a loss of availability, which could otherwise hide a later breach of safety. */
+    public void claimOnlySafety() {
+        ignored = AVAILABILITY;
+    }
+
     public void violated(String checker, String sentence) {
-        if (claimsNothing != null) {
+        if (claimsNothing != null || ignored.contains(checker)) {
             log.add(-1, () -> "no claim: " + checker + ": " + sentence);
         } else if (violation == null) {
             violation = new Failure(checker, sentence, tally.steps(), queue.now());
