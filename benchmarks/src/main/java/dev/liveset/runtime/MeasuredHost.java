@@ -89,7 +89,7 @@ final class MeasuredHost implements Machine {
                 .stateDirectory(Path.of("unused"))
                 .clock(this::nanoTime)
                 .spec();
-        parts = new HostParts(spec, this, self, null);
+        parts = new HostParts(spec, this, self);
         host = new LivesetHost(parts);
     }
 

@@ -183,7 +183,7 @@ public final class VirtualHost {
     public VirtualHost(LivesetHost.Builder given, World world) {
         this.world = world;
         HostSpec spec = given.spec();
-        parts = new HostParts(spec, new VirtualMachine(spec), spec.pool().indexOf(spec.self()), given.formerDisks());
+        parts = new HostParts(spec, new VirtualMachine(spec), spec.pool().indexOf(spec.self()));
     }
 
     /** Returns this host as an application sees it. Start and drive it only through this class. */

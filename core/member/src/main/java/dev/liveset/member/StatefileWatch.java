@@ -21,7 +21,7 @@ final class StatefileWatch {
 
     private static final long HANGS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final List<Watched> open = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<Watched> open = new CopyOnWriteArrayList<>();
     private final LongSupplier clock;
     /** The number of successful writes to any of the disks. */
     private final AtomicLong written = new AtomicLong();
@@ -30,11 +30,16 @@ final class StatefileWatch {
         this.clock = clock;
     }
 
-    /** The same disk, watched until it is closed. One from the previous agent leaves that agent's watch behind. */
+    /** The same disk, watched until it is closed. */
     StatefileVdi watch(StatefileVdi disk) {
-        Watched watched = new Watched(disk instanceof Watched former ? former.disk : disk);
+        Watched watched = new Watched(disk);
         open.add(watched);
         return watched;
+    }
+
+    /** Forgets the disks of the previous agent. Those that the next one takes over return with their first use. */
+    void onNewAgent() {
+        open.clear();
     }
 
     /** False while no disk is open. */
@@ -107,6 +112,7 @@ final class StatefileWatch {
         }
 
         private void transfer(boolean writes, long offset, ByteBuffer buffer) throws IOException {
+            open.addIfAbsent(this);
             count(1);
             try {
                 if (writes) {

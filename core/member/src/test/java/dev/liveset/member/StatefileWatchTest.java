@@ -49,6 +49,16 @@ class StatefileWatchTest {
     }
 
     @Test
+    void shouldShowADiskOfAnEarlierAgentOnlyIfItIsStillUsed() {
+        assertThrows(IOException.class, () -> disk.write(0, ByteBuffer.allocate(0)));
+        watch.onNewAgent();
+        assertEquals(List.of(), shown());
+
+        assertThrows(IOException.class, () -> disk.write(0, ByteBuffer.allocate(0)));
+        assertEquals(List.of("This host cannot access the statefile: it is full."), shown());
+    }
+
+    @Test
     void shouldShowAFailedWriteAlthoughReadsSucceed() throws IOException {
         assertThrows(IOException.class, () -> disk.write(0, ByteBuffer.allocate(0)));
         disk.read(0, ByteBuffer.allocate(0));

@@ -382,7 +382,9 @@ class PlantedBugTest {
     @Test
     @Tag("release")
     void shouldNotCallASilentlyLostCommandSafe() {
-        Simulation broken = simulation(PlantedBug.RESTORE_NOT_NOTICED, 3).withBug(PlantedBug.RESTORE_NOT_NOTICED).withOperations();
+        Simulation broken = simulation(PlantedBug.RESTORE_NOT_NOTICED, 3)
+                .withBug(PlantedBug.RESTORE_NOT_NOTICED)
+                .withOperations();
         long seed = LongStream.range(54, 54 + OPERATION_SEEDS)
                 .filter(each -> String.valueOf(broken.run(each).violation()).contains("undone without a warning"))
                 .findFirst()

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Wraps a disk so that calls fail at a deadline instead of hanging. A dead storage array would otherwise block the
@@ -65,11 +64,8 @@ public final class DeadlineVdi implements StatefileVdi, InPlaceReads {
     }
 
     /** Returns another owner of the same handle, or null if that is not open. The last owner closes the handle. */
-    synchronized DeadlineVdi share(
-            Supplier<DiskThread> itsThreads, long itsDeadlineNanos, UnaryOperator<StatefileVdi> wrapper) {
-        return closed || disk == null
-                ? null
-                : new DeadlineVdi(itsThreads, wrapper.apply(disk), null, itsDeadlineNanos, owners);
+    synchronized DeadlineVdi share(Supplier<DiskThread> itsThreads, long itsDeadlineNanos) {
+        return closed || disk == null ? null : new DeadlineVdi(itsThreads, disk, null, itsDeadlineNanos, owners);
     }
 
     @Override

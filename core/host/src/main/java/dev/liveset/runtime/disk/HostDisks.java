@@ -13,6 +13,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.runtime.support.Failures;
 import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.runtime.support.KeptDisks;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -26,20 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Opens the disks that the host's edition names, or takes them over from the previous agent, and performs this host's
  * share of a statefile move (EDITIONS.md).
  */
-public final class HostDisks {
-    /**
-     * The disks of the previous agent.
-     *
-     * @param wrapper is applied to each handle that is taken over
-     */
-    public record Former(HostDisks disks, UnaryOperator<StatefileVdi> wrapper) {}
-
+public final class HostDisks implements KeptDisks.Disks {
     /** How far the members had agreed on an agent's handles when it got them, and this host's mark at that time. */
     record Standing(DiskAgreement.State state, int mark) {
         static final Standing OPENED_BY_NAME = new Standing(DiskAgreement.State.PRESUMED, 0);
@@ -75,18 +68,13 @@ public final class HostDisks {
     /** A disk that may replace the lost statefile; null if there is none. */
     private StatefileVdi replacement;
 
-    /** Opens all disks by their names. */
-    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) {
-        this(ports, machine, opensLater, null);
-    }
-
     /**
-     * Opens the disks, or throws {@link LivesetException}.
+     * Opens the disks, or throws {@link LivesetException}. It prefers the handles that a member has kept, because a name
+     * may have come to lead to a copy.
      *
      * @param opensLater whether to open each disk on its first I/O instead, retrying until that succeeds
-     * @param former null, or the handles to use instead of the names, which may have come to lead to a copy
      */
-    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater, Former former) {
+    public HostDisks(HostPorts ports, DiskMachine machine, boolean opensLater) {
         this.machine = machine;
         pool = ports.pool();
         self = pool.indexOf(ports.self());
@@ -104,7 +92,9 @@ public final class HostDisks {
         Edition edition = pool.edition();
         boolean isGiven = port == null && edition.statefile().equals(StatefilePlace.GIVEN);
         Map<StatefilePlace, StatefileVdi> first = new HashMap<>();
-        inherited = former == null ? Standing.OPENED_BY_NAME : former.disks.shareWith(this, former.wrapper, first);
+        inherited = ports.nextPool() instanceof KeptDisks kept && kept.get() instanceof HostDisks former
+                ? former.shareWith(this, first)
+                : Standing.OPENED_BY_NAME;
         try {
             StatefileVdi read = isGiven
                     ? reopening(ports.statefile(), StatefilePlace.GIVEN)
@@ -119,13 +109,11 @@ public final class HostDisks {
     }
 
     /** Adds the open handles that the next agent needs to {@code shared}. It does not wait for a disk. */
-    private synchronized Standing shareWith(
-            HostDisks next, UnaryOperator<StatefileVdi> wrapper, Map<StatefilePlace, StatefileVdi> shared) {
+    private synchronized Standing shareWith(HostDisks next, Map<StatefilePlace, StatefileVdi> shared) {
         Edition edition = next.pool.edition();
         for (StatefilePlace place : Arrays.asList(edition.statefile(), edition.mirror())) {
             if (inUse.containsKey(place) && inUse.get(place).get() instanceof DeadlineVdi handle) {
-                shared.computeIfAbsent(
-                        place, any -> handle.share(next::newThread, next.pool.longestWatchdogNanos(), wrapper));
+                shared.computeIfAbsent(place, any -> handle.share(next::newThread, next.pool.longestWatchdogNanos()));
             }
         }
         // The votes on a replacement show that all members have it open.
@@ -360,15 +348,15 @@ public final class HostDisks {
         }
     }
 
-    /** Keeps the disks open for the next agent, until the returned task has run. That task never waits for a disk. */
-    public Runnable keep() {
-        if (!hasDeadlines) {
-            return () -> {};
+    /** Leaves the disks open for the next agent, beyond this one's end. */
+    public void keepIn(KeptDisks kept) {
+        if (hasDeadlines) {
+            users.incrementAndGet();
+            kept.keep(this);
         }
-        users.incrementAndGet();
-        return this::close;
     }
 
+    @Override
     public void close() {
         if (users.decrementAndGet() == 0) {
             dropReplacement();

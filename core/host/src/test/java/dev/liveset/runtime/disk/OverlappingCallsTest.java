@@ -85,7 +85,7 @@ class OverlappingCallsTest {
         disk.isConcurrent = false;
         FutureTask<Void> write = heldWrite(1);
         try (timed;
-                DeadlineVdi impatient = timed.share(() -> new ParkingThread("next"), 50_000_000L, same -> same)) {
+                DeadlineVdi impatient = timed.share(() -> new ParkingThread("next"), 50_000_000L)) {
             assertThrows(IOException.class, () -> impatient.write(0, ByteBuffer.wrap(new byte[] {9})));
             disk.outcome.complete(null);
             write.get();
@@ -95,13 +95,13 @@ class OverlappingCallsTest {
 
     @Test
     void shouldLeaveASharedDiskOpenForItsLastOwner() throws Exception {
-        try (DeadlineVdi next = timed.share(() -> new ParkingThread("next"), 60_000_000_000L, same -> same)) {
+        try (DeadlineVdi next = timed.share(() -> new ParkingThread("next"), 60_000_000_000L)) {
             timed.close();
             next.write(0, ByteBuffer.wrap(new byte[] {9}));
             assertFalse(disk.closed.isDone());
         }
         disk.closed.get();
-        assertNull(timed.share(() -> new ParkingThread("late"), 1, same -> same));
+        assertNull(timed.share(() -> new ParkingThread("late"), 1));
     }
 
     @Test

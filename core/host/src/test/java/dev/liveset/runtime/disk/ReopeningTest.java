@@ -24,6 +24,7 @@ import dev.liveset.codec.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.runtime.support.KeptDisks;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
 import dev.liveset.statefile.StatefileVdi;
@@ -332,6 +333,7 @@ public class ReopeningTest {
         final int index;
         final InlineMachine machine = new InlineMachine();
         final HostSection section = new HostSection();
+        final KeptDisks kept = new KeptDisks(next -> {});
         byte[] mounted = original;
         int open;
         boolean isOlderRelease;
@@ -345,10 +347,10 @@ public class ReopeningTest {
             this.index = index;
             section.incarnation = 1;
             section.currentLiveset = POOL.allHosts();
-            start(false, null);
+            start(false);
         }
 
-        private void start(boolean resumes, HostDisks.Former former) {
+        private void start(boolean resumes) {
             HostPorts ports = new HostPorts(
                     POOL,
                     POOL.idOf(index),
@@ -358,9 +360,9 @@ public class ReopeningTest {
                     name -> new Handle(mounted, this),
                     null,
                     null,
-                    next -> {},
+                    kept,
                     null);
-            disks = new HostDisks(ports, machine, resumes, former);
+            disks = new HostDisks(ports, machine, resumes);
             store = new StatefileStore(new PoolCodec(POOL, index), 1, disks.statefile());
             store.ignoreStrangers();
             snapshot = new StatefileSnapshot(POOL.hostCount());
@@ -370,17 +372,16 @@ public class ReopeningTest {
 
         void resume(boolean hadStatefile) {
             disks.close();
-            start(true, null);
+            start(true);
             trial.resume(hadStatefile);
         }
 
         /** The resume record says that the agent had the statefile, which may be outdated. */
         void switchAgents() {
-            HostDisks former = disks;
-            Runnable closeKept = former.keep();
-            former.close();
-            start(false, new HostDisks.Former(former, disk -> disk));
-            closeKept.run();
+            disks.keepIn(kept);
+            disks.close();
+            start(false);
+            kept.keep(null);
             trial.resume(true);
         }
 

@@ -10,17 +10,18 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.member.MemberWorld;
 import dev.liveset.member.support.MemberSettings;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.support.KeptDisks;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Builds a member's agents, each with a heartbeat channel of its own. They share the watchdog. */
+/** Builds a member's agents, each with a heartbeat channel of its own. They share the watchdog, and pass the disks on. */
 final class AgentFactory {
     private final MemberSettings settings;
     private final MemberWorld world;
     /** Null if the host takes no part in configuration changes. */
-    private final Consumer<PoolConfig> onChange;
+    private final KeptDisks onChange;
 
     /** Null in shadow mode. */
     private final KeptWatchdog kept;
@@ -46,15 +47,11 @@ final class AgentFactory {
         this.isLetIn = isLetIn;
         this.settings = settings;
         this.world = world;
-        this.onChange = onChange;
+        this.onChange = onChange == null ? null : new KeptDisks(onChange);
     }
 
-    /**
-     * Throws {@link LivesetException} if the host cannot start now. Nothing is left open in that case.
-     *
-     * @param former the agent that has ended for this one, or null
-     */
-    LivesetHost build(PoolConfig pool, HostId self, LivesetHost former) {
+    /** Throws {@link LivesetException} if the host cannot start now. Nothing is left open in that case. */
+    LivesetHost build(PoolConfig pool, HostId self) {
         requireAdmitted(pool, self);
         LivesetHost.Builder builder = LivesetHost.builder()
                 .pool(pool, self)
@@ -64,9 +61,6 @@ final class AgentFactory {
                 .keys(settings.keys());
         if (onChange != null) {
             builder.goesOn(settings.runDirectory()).changes(onChange);
-        }
-        if (former != null) {
-            builder.takeDisksFrom(former);
         }
         if (isLetIn.getAsBoolean()) {
             builder.letIn();
@@ -92,8 +86,16 @@ final class AgentFactory {
         }
     }
 
+    /** Call this if no agent follows the last one at once. The next one then opens the disks by their names. */
+    void releaseDisks() {
+        if (onChange != null) {
+            onChange.keep(null);
+        }
+    }
+
     /** Call this after the last agent has ended. */
     void close() {
+        releaseDisks();
         if (kept != null) {
             kept.release();
         }

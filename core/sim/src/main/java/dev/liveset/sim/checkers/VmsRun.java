@@ -58,10 +58,10 @@ public final class VmsRun {
             // after its machine.
             boolean unasked =
                     (!mayRun(vm) || isUnmanaged(host)) && host.hypervisor().startedByItself(vm.vm());
-            copies += host.hypervisor().runs(vm.vm())
-                            && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked)
-                    ? 1
-                    : 0;
+            copies +=
+                    host.hypervisor().runs(vm.vm()) && !pool.tally().exempts(Exemption.BOOT_COPY_LEFT_RUNNING, unasked)
+                            ? 1
+                            : 0;
         }
         return copies;
     }
