@@ -74,7 +74,7 @@ public final class EditionVote {
     private StatefileSnapshot read;
     private PoolWord[] words;
     private PoolWord said;
-    private boolean settled;
+    private boolean maySwitch;
     /** The last time at which this host held the same configuration that its agent runs. */
     private long levelNanos;
 
@@ -246,7 +246,7 @@ public final class EditionVote {
      * That is the case once every member holds the decision and the host can do without an agent for a moment.
      */
     public boolean isDue() {
-        return settled && isAhead() && isHeldByAll();
+        return maySwitch && isAhead() && isHeldByAll();
     }
 
     /**
@@ -319,7 +319,8 @@ public final class EditionVote {
     /** Returns the configuration record for the section that is about to be written, or null if there is none. */
     public PoolWord say(HostSection section) {
         members = HostSet.without(section.currentLiveset, self);
-        settled = read != null && isSettled(section);
+        boolean settled = read != null && isSettled(section);
+        maySwitch = settled || read != null && isNobodyArmed(section);
         if (read != null && !section.starting) {
             follow();
         }
@@ -347,6 +348,16 @@ public final class EditionVote {
                     && !losesMajorityInSwitch(section, read.section[host]);
         }
         return online;
+    }
+
+    /** Such a liveset does not settle again once a member has switched, because that one waits for the others. */
+    private boolean isNobodyArmed(HostSection own) {
+        boolean isUnarmed = own.watchdogTimeoutMillis == 0;
+        for (long rest = members; rest != 0 && isUnarmed; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            isUnarmed = read.status[host] == SectionStatus.VALID && read.section[host].watchdogTimeoutMillis == 0;
+        }
+        return isUnarmed;
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
+import dev.liveset.Timings;
 import dev.liveset.PoolSteps;
 import dev.liveset.StatefilePlace;
 import dev.liveset.agent.Command;
@@ -204,7 +205,7 @@ public final class PoolEditor {
             commit(call);
             return agent.host()
                     .replaceStatefile(place, neverReturns, patience(agent))
-                    .thenCompose(result -> awaitSwitch(agent, result));
+                    .thenCompose(result -> awaitSwitch(agent, agent.pool(), result));
         });
     }
 
@@ -328,12 +329,12 @@ public final class PoolEditor {
         }
         return agent.host()
                 .change(steps.get(0), patience(agent))
-                .thenCompose(result -> awaitSwitch(agent, result))
+                .thenCompose(result -> awaitSwitch(agent, steps.get(0), result))
                 .thenCompose(any -> steps(supervisor.agent(), steps.subList(1, steps.size())));
     }
 
     /** Waits until the successor of this agent is in the pool. */
-    private CompletableFuture<Void> awaitSwitch(RunningAgent agent, CommandResult result) {
+    private CompletableFuture<Void> awaitSwitch(RunningAgent agent, PoolConfig next, CommandResult result) {
         if (result.status() != CommandResult.Status.DONE) {
             // An agent also ends under a request when another host's change is decided first.
             boolean isOvertaken = supervisor.isChanging(agent) || result.equals(CommandResult.ANOTHER_CHANGE);
@@ -345,7 +346,7 @@ public final class PoolEditor {
             throw failure;
         }
         // Without an armed watchdog the hosts form their liveset again, and wait for those that are down.
-        long limitNanos = SWITCH_NANOS + agent.pool().timings().bootJoinTimeoutNanos();
+        long limitNanos = SWITCH_NANOS + formingNanos(next);
         return tasks.until(() -> isReplaced(agent) || supervisor.ended().isDone(), limitNanos)
                 .thenCompose(any -> {
                     if (!isReplaced(agent)) {
@@ -362,6 +363,13 @@ public final class PoolEditor {
                     return tasks.until(supervisor::isReady, TABLE_NANOS);
                 })
                 .thenApply(any -> null);
+    }
+
+    /** Starting hosts may wait for a watchdog timeout, and then for the join timeout if a host is down. */
+    private static long formingNanos(PoolConfig pool) {
+        Timings others = pool.edition().others();
+        return pool.longestWatchdogNanos()
+                + Math.max(pool.timings().bootJoinTimeoutNanos(), others == null ? 0 : others.bootJoinTimeoutNanos());
     }
 
     private boolean isReplaced(RunningAgent agent) {

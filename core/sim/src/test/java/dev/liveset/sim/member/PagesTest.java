@@ -209,6 +209,40 @@ class PagesTest extends ShippedPool {
     }
 
     @Test
+    @Tag("slow")
+    void shouldChangeToSlowerTimingsWithHaOffAndPageNobody() {
+        begin(5).withSeed(5);
+        start("db", 4, "h2");
+        done(operations().enableHa(false));
+        pass(30);
+
+        changeToPatientTimings();
+
+        assertEquals(List.of(), pages());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldChangeToSlowerTimingsWithHaOffAndAHostInMaintenance() {
+        begin(3);
+        start("db", 4, "h2");
+        pool.await(pool.member("h1").enterMaintenance(id("h3")));
+        done(operations().enableHa(false));
+        pass(30);
+
+        changeToPatientTimings();
+
+        assertEquals(List.of(), pages());
+    }
+
+    private void changeToPatientTimings() {
+        var change = pool.member("h1").change(now -> now.withTimings(TimingPresets.patient()));
+        pool.runUntil(change::isDone, Duration.ofMinutes(15));
+        change.join();
+        pass(60);
+    }
+
+    @Test
     void shouldPageNobodyAndReportNoCrashForChangesOfThePool() {
         begin(3).spareMachines(1);
         start("db", 4, "h2");
