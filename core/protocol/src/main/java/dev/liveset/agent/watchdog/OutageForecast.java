@@ -19,6 +19,9 @@ public final class OutageForecast {
     private static final long SECOND = 1_000_000_000L;
     private static final String WAIT = OutageFacts.WAIT;
 
+    /** An operator who takes a host out may look for the warning soon afterwards. */
+    private static final long LONGEST_DELAY_NANOS = 10 * SECOND;
+
     private final PoolConfig pool;
     private final int self;
     private final QuorumView quorum;
@@ -81,7 +84,8 @@ public final class OutageForecast {
         boolean hasLimit = quorum.online() && arming.armed() && !lease.outlastsAnyOutage(members);
         unlimitedNanos = hasLimit ? unlimitedNanos : nowNanos;
         // The statefile needs a few cycles to record that a host is out.
-        boolean lasts = inOutage || nowNanos - unlimitedNanos > pool.timings().statefileTimeoutNanos() / 2;
+        long delayNanos = Math.min(pool.timings().statefileTimeoutNanos() / 2, LONGEST_DELAY_NANOS);
+        boolean lasts = inOutage || nowNanos - unlimitedNanos > delayNanos;
         limited = hasLimit && lasts ? HostSet.with(limited, self) : HostSet.without(limited, self);
 
         long out = pool.countedHosts() & ~members;

@@ -98,6 +98,24 @@ class StorageOutageTest {
     }
 
     @Test
+    @Tag("slow")
+    void shouldWarnSoonAfterAMaintenanceWithPatientTimingsButOnlyOfARealRisk() {
+        for (boolean hasHadAnError : new boolean[] {true, false}) {
+            try (TestPool pool = TestPool.of(SimPools.withTimings(3, TimingPresets.patient()), SimSettings.calm())
+                    .asShipped()) {
+                pass(pool, 700);
+                pass(hasHadAnError ? pool.play("fail-all-storage for 10") : pool, 60);
+                pool.await(pool.member("h1").enterMaintenance(pool.host("h3").id()));
+                pass(pool, 13);
+
+                assertEquals(
+                        hasHadAnError,
+                        problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).isPresent());
+            }
+        }
+    }
+
+    @Test
     void shouldWarnAMajorityThatLosesAMemberDuringAnOutageSoonAfterABoot() {
         try (TestPool pool = pool(3, PoolConfig.Policy.MAJORITY)) {
             pass(pool.play("reboot h1"), 60);
