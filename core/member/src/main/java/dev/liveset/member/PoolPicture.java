@@ -588,6 +588,7 @@ final class PoolPicture {
                 && !isOff(host)
                 && !refusesVms(host)
                 && manifest(host) != null
+                && StopProof.of(manifest(host), false) != StopProof.LEFT
                 && !planned().host(host).enabled();
     }
 
