@@ -93,7 +93,8 @@ final class StatefileWatch {
             if (calls > 0 && now - beganNanos > hangsNanos && !lastFailed) {
                 return "it does not answer";
             }
-            return lastFailed || now - failedNanos < RECENT_NANOS ? reason : "";
+            // A handle that was given up stays open for as long as the previous agent shares it.
+            return lastFailed && written.get() == writesBefore || now - failedNanos < RECENT_NANOS ? reason : "";
         }
 
         @Override

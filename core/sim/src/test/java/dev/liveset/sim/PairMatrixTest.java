@@ -195,6 +195,15 @@ class PairMatrixTest {
                 "2/xenserver/pool/migrate-by-hand:h2/switch-hang/-2",
                 // A host crashes when the others have heard that it suspends, but its agent has not ended yet.
                 "2/xenserver/pool/suspend:h1/crash:h1/+0.3",
+                // A host is suspended just before, or just after, it restarts a VM.
+                "3/xenserver/pool/suspend:h1/power-cut:h2/-2",
+                "3/xenserver/pool/suspend:h1/crash:h2/-14",
+                // A host that has just resumed still seems to have left.
+                "3/xenserver/pool/resume:h2/maintenance:h2/+1",
+                // A VM is released as soon as it has restarted.
+                "3/xenserver/pool/release-vm:h2/daemon-hang:h2/-2",
+                // A handle from the previous agent is replaced.
+                "3/xenserver/pool/removed:h2/remount/+0",
             })
     void answersTruthfully(String pair) {
         new PairReport(List.of(MATRIX.play(Pair.parse(pair), log -> {})), Limit.table(), List.of()).check();
