@@ -180,7 +180,9 @@ class ArchitectureTest {
             Map.entry("member.lifecycle", and(A_HOST, "recovery.moves", "recovery.drain")),
             Map.entry("member.control", Set.of("", "runtime.support")),
             Map.entry("member.support", and(A_HOST, "runtime.files", "runtime.support")),
-            Map.entry("member.supervisor", and(A_HOST, "runtime.files", "member.lifecycle", "member.support")),
+            Map.entry(
+                    "member.supervisor",
+                    and(A_HOST, "runtime.files", "runtime.support", "member.lifecycle", "member.support")),
             Map.entry("member.journal", and(A_HOST, "runtime.net", "member.support")),
             Map.entry(
                     "member",
