@@ -376,7 +376,7 @@ class ReasonsTest extends ShippedPool {
             done(operations().start(db, id("h2")).written());
             pool.runUntil(() -> pool.hostOf(db).isPresent());
             var emptied = operations().beginMaintenanceAnyway(id("h2"));
-            pool.run(Duration.ofMillis(40 * round));
+            pool.run(Duration.ofMillis(40L * round));
 
             VmView seen = pool.await(pool.member("h4").view()).vm(db).orElseThrow();
             assertEquals("h2", seen.host().orElseThrow().name(), seen::toString);
