@@ -53,7 +53,7 @@ final class Attendance {
         return stay;
     }
 
-    /** Notes that another host announces its reset, which shows that it has run until now. */
+    /** Notes the time at which another host announces its reset. That host was still running then. */
     synchronized void onFarewell() {
         farewellMillis = stay == null ? world.wallClockMillis() : farewellMillis;
     }
