@@ -15,6 +15,7 @@ import dev.liveset.member.Problem.Code;
 import dev.liveset.member.VmView;
 import dev.liveset.sim.TestHost;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -185,6 +186,26 @@ class ReasonsTest extends ShippedPool {
             List<Problem> problems = view().problems();
             assertTrue(problems.stream().noneMatch(one -> List.of(codes).contains(one.code())), problems::toString);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldPromiseNothingBeforeItHasReadTheVms(int hosts) {
+        begin(hosts);
+        start("db", 4, "h1");
+        pool.play("power-off-together all for 30");
+        pass(29);
+        pool.runUntil(() -> pool.host("h2").isRunning());
+
+        Set<Integer> promised = new TreeSet<>();
+        for (int look = 0; look < 3_000; look++) {
+            pool.run(Duration.ofMillis(10));
+            var unused = pool.member("h2")
+                    .view()
+                    .thenAccept(view -> view.failuresTolerated().ifPresent(promised::add));
+        }
+
+        assertEquals(hosts - 1, Collections.max(promised));
     }
 
     @Test
