@@ -140,12 +140,13 @@ final class Conditions {
     }
 
     /** After a guest's end or a failed migration, its host knows nothing until the next listing. */
+    /** The migration of a VM with a device ends with an exception, after which only the next listing can tell. */
     private static boolean mayBeInDoubt(Moment.Vm vm, Moment moment) {
         return moment.hasOutage()
                 || moment.anyHost(host -> !host.isOnline() || host.defect() == Defect.HYPERVISOR)
                 || vm.harm() != Harm.NONE
                 || vm.guest().kind() == Guest.Kind.DEVICE
-                        && !moment.hostsThatTakeVms().contains(vm.host());
+                        && (!vm.next().isEmpty() || !moment.hostsThatTakeVms().contains(vm.host()));
     }
 
     private static boolean lacksItsHost(Moment.Vm vm, Moment moment) {

@@ -1,8 +1,10 @@
 package dev.liveset.sim.years;
 
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.StatefilePlace;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Finding.Kind;
@@ -11,8 +13,12 @@ import dev.liveset.sim.years.Moment.Fact;
 import dev.liveset.sim.years.Moment.Wish;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 
 /** The episodes of planned work on VMs and on the whole pool. */
 record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random random) {
@@ -84,10 +90,14 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
 
     private void migrate(Guest guest, TestHost to) {
         if (guest.kind() == Guest.Kind.PLAIN && !site.guestsOn(to).contains(guest) && hasRoom(guest, to.name())) {
-            site.place(guest);
-            operator.must(
-                    "vm migrate",
-                    operator.operations().migrate(guest.id(), to.id()).done());
+            boolean isMigrating = site.isMigrating(guest);
+            CompletableFuture<CommandResult> done =
+                    operator.operations().migrate(guest.id(), to.id()).done();
+            // Nothing can turn an automatic migration round, so the pool may say so.
+            if (!isMigrating || kit.await(done).reason() != Reason.WRONG_STATE) {
+                site.place(guest);
+                operator.must("vm migrate", done);
+            }
         }
     }
 
@@ -141,14 +151,32 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
         site.set(Fact.POOL_OFF, false);
     }
 
+    /** A VM that had to stop may start on a host whose own shutdown, which the pool cannot foresee, has not begun. */
+    private void passWhileUp(Map<TestHost, Integer> delays, int second) {
+        Map<Guest, Integer> boots = new LinkedHashMap<>();
+        site.guests(Wish.RUN).forEach(guest -> boots.put(guest, kit.bootsOf(guest.id())));
+        operator.pass(1);
+        boots.forEach((guest, before) -> {
+            if (kit.bootsOf(guest.id()) > before
+                    && kit.hostOf(guest.id())
+                            .filter(host -> delays.get(host) > second)
+                            .isPresent()) {
+                judge.allowBoot(guest);
+            }
+        });
+    }
+
     /** A UPS shuts every machine down within a few seconds, and the power returns some minutes later. */
     void upsShutdown() {
         List<TestHost> present = site.presentHosts();
         site.guests(Wish.RUN).forEach(judge::allowBoot);
         present.forEach(host -> site.set(host, Absence.SHUTDOWN));
-        kit.play(site.hosts().stream()
-                .map(host -> operator.between(0, 4) + " switch-off " + host.name())
-                .toArray(String[]::new));
+        Map<TestHost, Integer> delays = new LinkedHashMap<>();
+        site.hosts().forEach(host -> delays.put(host, operator.between(0, 4)));
+        delays.forEach((host, delay) -> kit.play(delay + " switch-off " + host.name()));
+        for (int second = 0; second < Collections.max(delays.values()); second++) {
+            passWhileUp(delays, second);
+        }
         operator.await("all machines are off", () -> site.hosts().stream().noneMatch(TestHost::isUp));
         operator.pass(operator.between(60, 600));
         kit.play(site.hosts().stream()

@@ -114,6 +114,11 @@ final class Site {
         return placed.contains(guest);
     }
 
+    boolean isMigrating(Guest guest) {
+        return now().vms().stream()
+                .anyMatch(vm -> vm.guest().equals(guest) && !vm.next().isEmpty());
+    }
+
     Harm harmOf(Guest guest) {
         return harms.getOrDefault(guest, Harm.NONE);
     }
