@@ -350,6 +350,23 @@ class AutoRebalanceTest extends PoolFixture {
         assertEquals(List.of(), tried);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"cut-network h4 for 60", "power-off h4", "cut-all-links for 60"})
+    void shouldBeginNoMigrationWhileAHostIsSilent(String fault) {
+        pool.close();
+        pool = checkingMoves(4).allowExtraResets();
+        leaveEmpty();
+        turnOn();
+        pool.run(Duration.ofSeconds(293));
+
+        pool.play(fault);
+        minutes(1);
+        assertEquals(List.of(), tried);
+
+        minutes(9);
+        assertFalse(pool.host("h3").runningVms().isEmpty());
+    }
+
     @Test
     void shouldSuspendARoundWhenTheMasterDies() {
         IntStream.range(0, 12).forEach(number -> start("vm" + number, 2, "h1"));
@@ -434,11 +451,11 @@ class AutoRebalanceTest extends PoolFixture {
 
         pool.changeKey(key(2));
 
-        minutes(10);
+        assertFalse(pool.await(operations().export()).contains("pause"));
+        minutes(4);
         assertEquals(1, counts().get(2));
         assertEquals(0, migrating());
-        assertFalse(pool.await(operations().export()).contains("pause"));
-        minutes(20);
+        minutes(5);
         assertEquals(List.of(2, 2, 2), counts());
     }
 
@@ -453,9 +470,11 @@ class AutoRebalanceTest extends PoolFixture {
         pool.runUntil(paused::isDone, Duration.ofMinutes(22));
 
         done(paused);
-        minutes(10);
+        pool.run(Duration.ofSeconds(298));
         assertEquals(1, counts().get(2));
         assertEquals(0, migrating());
+        minutes(2);
+        assertEquals(1, migrating());
     }
 
     @Test

@@ -14,9 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Remembers the VMs that the {@link Rebalancer} must leave alone for a while, the hosts that keep failing, and a pause of
- * the whole pool. Hosts share no clock, so each note holds the minutes that are left, and a new master goes on counting
- * them down.
+ * Remembers the VMs that the {@link Rebalancer} must leave alone for a while, and the hosts that keep failing. Hosts
+ * share no clock, so each note holds the minutes that are left, and a new master goes on counting them down.
  */
 final class MovePauses {
     private static final int TICK_MINUTES = 10;
@@ -102,10 +101,6 @@ final class MovePauses {
         return table.notes(VmNote.LEFT_ALONE).containsKey(vm);
     }
 
-    boolean isPoolPaused() {
-        return !table.poolAttributes().get(AutoMoves.PAUSE_NOTE).isEmpty();
-    }
-
     long failingHosts(RecoveryView view) {
         long failing = HostSet.EMPTY;
         for (int host = 0; host < view.hostCount; host++) {
@@ -153,10 +148,6 @@ final class MovePauses {
         for (VmId vm : List.copyOf(notes.keySet())) {
             table.note(VmNote.LEFT_ALONE, vm, countedDown(notes.get(vm)));
         }
-        // Whoever has paused the pool is still waiting for a migration that is under way.
-        if (table.notes(VmNote.REBALANCED).values().stream().allMatch(note -> AutoMoves.destination(note) < 0)) {
-            pausePool(countedDown(table.poolAttributes().get(AutoMoves.PAUSE_NOTE)));
-        }
         for (long rest = view.countedHosts(); rest != 0; rest &= rest - 1) {
             change(HostSet.lowest(rest), Trouble::afterTick, view);
         }
@@ -167,16 +158,9 @@ final class MovePauses {
         return minutes > 0 ? Integer.toString(minutes) : "";
     }
 
-    private void pausePool(String minutes) {
-        table.setPoolAttributes(table.poolAttributes().merge(new Attributes(AutoMoves.PAUSE_NOTE + "=" + minutes)));
-    }
-
     /** Drops all notes. It allocates nothing if there are none. */
     void forgetAll(RecoveryView view) {
         table.dropNotes(VmNote.LEFT_ALONE);
-        if (isPoolPaused()) {
-            pausePool("");
-        }
         for (int host = 0; host < view.hostCount; host++) {
             if (!table.hostAttributes(host).get(HOST_NOTE).isEmpty()) {
                 store(host, "", view);
