@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -108,6 +109,10 @@ final class Channel {
         transport = newest;
     }
 
+    String name() {
+        return name;
+    }
+
     OpenResults results() {
         return results;
     }
@@ -133,10 +138,7 @@ final class Channel {
             return text;
         } catch (ExecutionException e) {
             state = ConnectionState.UNREACHABLE;
-
-            throw e.getCause() instanceof IOException io
-                    ? io
-                    : new IOException(e.getCause().toString(), e.getCause());
+            throw failureOfTransport(e.getCause());
         } catch (TimeoutException | CancellationException e) {
             state = ConnectionState.UNREACHABLE;
             throw new IOException(isClosed() ? CLOSED : "no reply in time", e);
@@ -147,6 +149,19 @@ final class Channel {
             underWay.remove(reply);
             reply.cancel(true);
         }
+    }
+
+    /** Words what a transport has thrown. A wrapped {@code NotSent} proves nothing, since the transport may have retried. */
+    private static IOException failureOfTransport(Throwable thrown) {
+        if (thrown instanceof IOException io && (io.getMessage() != null || io instanceof SocketClient.NotSent)) {
+            return io;
+        }
+        boolean isWrapper = thrown instanceof ExecutionException || thrown instanceof CompletionException;
+        Throwable cause = isWrapper && thrown.getCause() != null ? thrown.getCause() : thrown;
+        // A client that relays the request has put its own cause into a whole sentence.
+        return cause instanceof LivesetException relayed && relayed.getCause() instanceof IOException silence
+                ? new IOException(silence.getMessage(), thrown)
+                : new IOException(cause.toString(), thrown);
     }
 
     <T> T ask(String request, Function<List<Line>, T> reader, long deadlineNanos) throws IOException {
