@@ -478,7 +478,8 @@ final class PoolPicture {
     private Vm withClaim(Vm vm, int host, Claim claim) {
         boolean isAwaited = claim.state() == ClaimState.UNKNOWN
                 && (claim.problem() == Claim.Problem.KEEPS_ENDING || claim.problem() == Claim.Problem.DISK_LOCKED);
-        VmState here = !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, claim.state());
+        VmState here =
+                !isIn(host) ? VmState.UNCLEAR : isAwaited ? VmState.STARTS : stateOf(vm.record, host, claim.state());
         if (here == VmState.MOVES && !MoveStage.of(vm.record).hasPermit() && vm.record.isAssignedTo(host)) {
             // This stop leads to no other host.
             here = error(CallError.ofStart(claim.vm()), host).isPresent()
@@ -520,12 +521,15 @@ final class PoolPicture {
                 && !fitness(to).unresponsive();
     }
 
-    private static VmState stateOf(VmRecord vm, ClaimState state) {
+    private static VmState stateOf(VmRecord vm, int host, ClaimState state) {
         MoveStage stage = MoveStage.of(vm);
+        // The table can end a move's permit before its destination has answered.
+        boolean isHandedOver =
+                stage == MoveStage.HANDING_OVER || stage == MoveStage.RESTARTING && vm.isAssignedTo(host);
         return switch (state) {
             case CLAIMED -> VmState.STARTS;
             // A VM that was stopped for its move may have to wait for its start group.
-            case INCOMING -> stage == MoveStage.HANDING_OVER && vm.hold().isMoving() ? VmState.STARTS : VmState.UNCLEAR;
+            case INCOMING -> isHandedOver && vm.hold().isMoving() ? VmState.STARTS : VmState.UNCLEAR;
             case RUNNING -> stage.hasPermit() ? VmState.MOVES : VmState.RUNS;
             case STOPPING -> vm.isToRunNow() ? VmState.MOVES : VmState.STOPS;
             default -> VmState.UNCLEAR;

@@ -12,7 +12,10 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
+import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -60,6 +63,25 @@ class TrueReportsTest extends SmallPool {
                 pool.journal().history(DB).stream()
                         .filter(event -> event.type() == JournalEvent.Type.VM_NOTICE)
                         .toList());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKnowTheStateOfAVmThroughoutARestartOnAnotherHost() {
+        run(db(64), "h3");
+        List<Problem> problems = new ArrayList<>();
+        for (TestHost host : pool.hosts()) {
+            pool.every(Duration.ofMillis(15), () -> {
+                var unused = host.member().view().thenAccept(view -> problems.addAll(view.problems()));
+            });
+        }
+
+        for (int move = 0; move < 12; move++) {
+            done(operations().migrate(DB, pool.hosts().get(move % 3).id()).done());
+            pool.run(Duration.ofMillis(37L * move));
+        }
+
+        assertEquals(List.of(), problems);
     }
 
     @Test
