@@ -19,6 +19,7 @@ public class HaHost {
                 .journalListener(System.out::println)
                 .start();
         LinuxHost.closeOnExit(member); // the VMs run on after SIGTERM, and move away at a shutdown
+        member.joined().join(); // throws if a setting is wrong, or the watchdog is missing
     }
 
     static void protect(Member member, UUID db) throws Exception {
