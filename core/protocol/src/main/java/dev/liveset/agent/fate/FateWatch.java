@@ -221,7 +221,7 @@ public final class FateWatch {
         LastIncarnation last = hosts[host];
         long removed = quorum.removedIncarnation(host);
         if (removed > last.number) { // It joined, but its section never said so.
-            last.replace(removed, removed, Status.STARTING);
+            last.replace(removed, Status.STARTING);
             hasChanged = true;
         }
         if (quorum.poweredOff(host) && removed == last.number) {
@@ -257,7 +257,7 @@ public final class FateWatch {
             boolean isArmed = !proof.manifest.isInUse()
                     && manifest.armed()
                     && manifest.watchdogTimeoutMillis() * 1_000_000L <= pool.longestWatchdogNanos();
-            last.replace(manifest.incarnation(), manifest.incarnation(), isArmed ? Status.ARMED : Status.UNARMED);
+            last.replace(manifest.incarnation(), isArmed ? Status.ARMED : Status.UNARMED);
         }
         boolean isReset = last.stayedArmed(manifest, proof.manifest.isInUse());
         last.record(isReset ? End.WATCHDOG : End.UNARMED);

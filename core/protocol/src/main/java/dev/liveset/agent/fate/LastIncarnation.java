@@ -27,6 +27,11 @@ final class LastIncarnation {
     /** The newest incarnation that has announced a reset which stops every VM, or 0. */
     long resetting;
 
+    /** The incarnation in the last section, even if it had not joined yet, and the lowest one that a proof then covers. */
+    private long shown;
+
+    private long shownFirst;
+
     LastIncarnation(int host, long key, BootLedger ledger) {
         this.host = host;
         this.key = key;
@@ -40,6 +45,8 @@ final class LastIncarnation {
      */
     boolean read(HostSection section, boolean recordsArming) {
         BootHistory history = section.history;
+        shown = section.incarnation;
+        shownFirst = history == null ? shown : history.first();
         Status said = history == null ? ofOlderRelease(section, recordsArming) : history.status();
         if (said == Status.STARTING || section.incarnation < number || section.incarnation == 0) {
             return false;
@@ -48,7 +55,7 @@ final class LastIncarnation {
         if (section.incarnation == number && said == status && isOlderRelease == (history == null)) {
             return false;
         }
-        replace(section.incarnation, history == null ? section.incarnation : history.first(), said);
+        replace(shown, said);
         isOlderRelease = history == null;
         if (said == Status.LEFT) {
             record(End.LEFT);
@@ -67,7 +74,8 @@ final class LastIncarnation {
     }
 
     /** Continues with this or a newer incarnation. The previous one keeps a record, even if its end was missed. */
-    void replace(long incarnation, long itsFirst, Status itsStatus) {
+    void replace(long incarnation, Status itsStatus) {
+        long itsFirst = incarnation == shown ? shownFirst : incarnation;
         if (incarnation != number) {
             record(End.UNARMED);
         }
