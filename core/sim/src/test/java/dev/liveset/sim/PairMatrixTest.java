@@ -111,6 +111,9 @@ class PairMatrixTest {
                 // Only the link to a starting host shows which of two members has the lossy card.
                 "3/xenserver/pool/power-on:h2/lossy-card:h1/-2",
                 "3/majority/outside/reboot:h2/lossy-card:h1/-2",
+                // A host that has resumed loses the storage before its section says that it has joined.
+                "2/xenserver/outside/resume:h2/storage-path:h2/+0.7",
+                "2/xenserver/outside/resume:h2/storage-path:h2/+1",
             })
     @Tag("slow")
     void doesNoHarm(String pair) {
@@ -209,6 +212,21 @@ class PairMatrixTest {
             })
     void answersTruthfully(String pair) {
         new PairReport(List.of(MATRIX.play(Pair.parse(pair), log -> {})), Limit.table(), List.of()).check();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                // The storage fails when a host has been added, and before it has started.
+                "3/xenserver/outside/add-host:h2/late-outage/+4",
+                // The source of another tool's migration has the lossy card, and the destination is reset for it.
+                "2/majority/pool/migrate-by-hand:h2/lossy-card:h1/+2.1",
+                // One of only two hosts is reset while HA is being turned off.
+                "2/majority/pool/ha-off/lossy-card:h2/-14",
+            })
+    void staysWithinTheLimits(String pair) {
+        MATRIX.play(pair).check();
     }
 
     @Test

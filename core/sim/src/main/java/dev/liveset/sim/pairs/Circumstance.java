@@ -12,7 +12,9 @@ public enum Circumstance {
     SUSPENDED,
     /** A host died less than a second after a VM had migrated to it. */
     DIED_AT_ARRIVAL,
-    /** A host joined, left or started its agent during the fault, or less than half a timeout before it. */
+    /** The host with the fault and another were reset one after the other, and each time a member went on. */
+    RESET_IN_TURN,
+    /** A host was added, joined, left or started its agent during the fault, or less than half a timeout before it. */
     COMING_OR_GOING;
 
     static Circumstance named(String word) {

@@ -13,6 +13,7 @@ final class Circumstances {
     private final SimPool pool;
     private long members;
     private long agents;
+    private long configured;
     private long changedNanos;
     private long faultNanos = Long.MAX_VALUE;
     private boolean wasSuspended;
@@ -38,16 +39,19 @@ final class Circumstances {
     void look(Wishes wishes) {
         long online = HostSet.EMPTY;
         long running = HostSet.EMPTY;
+        long counted = HostSet.EMPTY;
         for (SimHost host : pool.hosts()) {
             online |= host.isOnline() ? HostSet.of(host.index()) : HostSet.EMPTY;
             running |= host.process() != null ? HostSet.of(host.index()) : HostSet.EMPTY;
+            counted |= host.isOnline() ? host.config().countedHosts() : HostSet.EMPTY;
             wasSuspended |= host.isUp() && wishes.is(host, Wishes.Absence.SUSPENDED);
         }
-        changedNanos = online == members && running == agents
+        changedNanos = online == members && running == agents && counted == configured
                 ? changedNanos
                 : pool.queue().now();
         members = online;
         agents = running;
+        configured = counted;
     }
 
     /** Returns what held at the last look. */
@@ -63,6 +67,7 @@ final class Circumstances {
             case FAULTY_MEMBER -> fault.host() == Half.POOL || HostSet.contains(members, fault.host());
             case SUSPENDED -> wasSuspended;
             case DIED_AT_ARRIVAL -> hasDiedAtArrival;
+            case RESET_IN_TURN -> false; // Only the second reset shows that.
             case COMING_OR_GOING ->
                 faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
         };
