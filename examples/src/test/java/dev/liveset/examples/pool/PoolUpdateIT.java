@@ -153,6 +153,32 @@ class PoolUpdateIT {
     }
 
     @Test
+    void shouldTakeNoFurtherHostOutOnceAnotherHasFailed() throws Exception {
+        String said = fails(UPDATE + "--no-reboot gamma alpha --run 'echo $LIVESET_HOST >>done; [ -e go ] && exit;"
+                + " kill -9 $(cat beta.pid); until liveset host list --state-dir alpha | grep -q \"beta *offline\";"
+                + " do sleep 2; done'");
+        assertHas(said, "no longer online: beta.", "alpha, which has not been touched.");
+        assertDone("gamma");
+        assertHas(order("progress"), "beta is not online");
+
+        shell.done("touch go; rm -f beta.run/*; boot beta");
+        order("--wait host on beta");
+        assertHas(succeeds(resumption(said)), "The update is done on alpha.");
+    }
+
+    @Test
+    void shouldAdviseItsOwnOptionForAMissedTarget() throws Exception {
+        order("ha tolerate 2");
+        String said = fails(UPDATE + REBOOTS + NOTED);
+        String forced = succeeds(UPDATE + REBOOTS + NOTED + "--anyway --dry-run");
+        order("ha tolerate 0");
+
+        assertHas(said, "add --anyway to the update", "No host was touched.");
+        assertFalse(said.contains("liveset host maintenance"), said);
+        assertHas(forced, "The update can begin.");
+    }
+
+    @Test
     void shouldLetTheCommandFinishAfterABrokenConnection() throws Exception {
         String said = fails(UPDATE + "--no-reboot gamma --run '[ -e go ] || kill -HUP -$(cat session); " + SLOW);
         assertHas(said, "was lost", "gamma, which is in maintenance. The command may still be running");

@@ -6,6 +6,7 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
+import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.RebalancePlan;
@@ -163,6 +164,13 @@ final class PoolVerbs {
                 .filter(host -> host.isTakenOut() && host.isLive())
                 .forEach(host -> parts.add(host.name() + " is leaving, with "
                         + TextTable.count(host.vms().size(), "VM") + " left"));
+        List<String> absent = view.hosts().stream()
+                .filter(host -> !host.isLive() && !host.isInMaintenance())
+                .map(HostView::name)
+                .toList();
+        if (!absent.isEmpty()) {
+            parts.add(TextTable.few(absent) + (absent.size() == 1 ? " is" : " are") + " not online");
+        }
         for (VmView.State state : List.of(VmView.State.MIGRATING, VmView.State.STOPPING, VmView.State.STARTING)) {
             List<String> names = view.vms().stream()
                     .filter(vm -> vm.state() == state)
