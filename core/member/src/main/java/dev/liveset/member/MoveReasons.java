@@ -260,7 +260,12 @@ final class MoveReasons {
         } else if (!vm.isUp() || MoveStage.of(record).hasPermit()) {
             return inProgress(vm).orElseThrow();
         } else if (!picture.isIn(home) || picture.isOff(home)) {
-            return underWay("it returns when that host is back");
+            return new Cause(
+                    Outlook.UNDER_WAY,
+                    "it returns when that host is back",
+                    picture.intent().isInMaintenance(home)
+                            ? "End the maintenance of " + name + " when its work is done."
+                            : "If " + name + " does not come back by itself, check that machine.");
         }
         String closed = forecast.get().destinations().whyClosed(home);
         if (!closed.isEmpty()) {

@@ -2,6 +2,8 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.journal.JournalEntry;
@@ -160,18 +162,23 @@ final class PlannedWork {
     private boolean explainsShortfall() {
         if (!FirstTable.hasDefaultTarget(picture.table().poolAttributes())) {
             return false;
-        } else if (view.vms().stream().anyMatch(vm -> vm.state() == VmView.State.MIGRATING)) {
-            return true; // It takes memory on two hosts.
         }
         PlannerPool now = picture.planned();
         PlannerPool.Builder back = now.toBuilder();
+        List<VmView> migrating = view.vms().stream()
+                .filter(vm -> vm.state() == VmView.State.MIGRATING)
+                .toList();
+        // Such a VM takes memory on two hosts, and may be making room. It explains no shortfall that remains without
+        // it.
+        migrating.forEach(vm ->
+                back.set(vm.index(), now.vm(vm.index()).on(PlannerVm.NO_HOST).with(Protection.UNPROTECTED)));
         for (HostView host : away) {
             if (picture.memoryMib(host.index()) <= 0) {
                 return true; // It does not say how much it will offer.
             }
             back.set(host.index(), now.host(host.index()).alive(true).enabled(!host.isCordoned()));
         }
-        return !away.isEmpty()
+        return !(away.isEmpty() && migrating.isEmpty())
                 && new SearchingPlanner().toleratedHostFailures(back.build()) >= view.failuresToTolerate();
     }
 

@@ -90,6 +90,51 @@ class PagesTest extends ShippedPool {
     }
 
     @Test
+    void shouldPageForAShortfallThatARunningMigrationDoesNotCause() {
+        begin(2);
+        start("small", 1, "h1");
+        start("a", 40, "h1");
+        pool.play("migration-time 120000");
+        done(operations().migrate(vms.get("small"), id("h2")).written());
+        pass(20);
+        assertEquals(List.of(), pages());
+
+        start("b", 40, "h2");
+        pass(20);
+        assertEquals("h1", pool.hostOf(vms.get("small")).orElseThrow().name());
+        assertEquals(List.of(Code.OVERCOMMITTED), pages());
+    }
+
+    @Test
+    void shouldPageNobodyForAShortfallThatEndsWithAMigration() {
+        begin(2);
+        start("a", 30, "h1");
+        start("b", 30, "h2");
+        pool.play("migration-time 60000");
+        done(operations().migrate(vms.get("a"), id("h2")).done());
+        pass(20);
+
+        assertEquals(List.of(), pages());
+    }
+
+    @Test
+    void shouldSayWhatBringsAVmBackToAHostThatIsOut() {
+        begin(2);
+        start("db", 4, "h2");
+        maintain("h2");
+        assertEquals("End the maintenance of h2 when its work is done.", adviceForMove("db"));
+
+        pool.play("power-off h2");
+        done(operations().endMaintenance(id("h2")));
+        pass(5);
+        assertEquals("If h2 does not come back by itself, check that machine.", adviceForMove("db"));
+    }
+
+    private String adviceForMove(String vm) {
+        return view().vm(vms.get(vm)).orElseThrow().whyNotMoved().orElseThrow().advice();
+    }
+
+    @Test
     void shouldPageAtOnceForAFailureDuringAMaintenance() {
         begin(4);
         start("db", 4, "h3");
