@@ -35,6 +35,20 @@ class ProblemTextTest {
     }
 
     @Test
+    void shouldOfferALowerTargetEvenIfThePoolHasJustRecovered() {
+        try (TestPool pool = TestPool.of(2)) {
+            pool.startVm("db", "h1");
+            pool.await(pool.member("h1").operations().tolerate(1)).orThrow();
+
+            assertEquals(
+                    "Check it: liveset ha tolerate 0",
+                    ProblemText.toDo(
+                            PaperViews.problem(Problem.Code.OVERCOMMITTED, "The pool misses its target."),
+                            pool.await(pool.member("h1").view())));
+        }
+    }
+
+    @Test
     void shouldOfferTheMajorityPolicyAfterALossOfTheStorageAndAHost() {
         HostFailure failure = new HostFailure("h2", VerdictCode.RULE2_BROKEN, 0, "");
 
