@@ -38,6 +38,20 @@ class AgentStartTest {
     }
 
     @Test
+    void shouldSayThatItWaitsForTheHypervisor() {
+        RecoveryFixture fixture = fixture(RecoveryFixture.BOOT - 1, true);
+        fixture.listsHang = true;
+        fixture.pass(5000);
+        assertFalse(fixture.recovery.readyToJoin());
+        assertTrue(fixture.recovery.whyNotReady().startsWith("The hypervisor does not answer"));
+
+        fixture.listsHang = false;
+        fixture.pass(5000);
+        assertTrue(fixture.recovery.readyToJoin());
+        assertEquals("", fixture.recovery.whyNotReady());
+    }
+
+    @Test
     void shouldVoidTheClaimsOfAFormerBootButKeepThePromise() {
         RecoveryFixture fixture = fixture(RecoveryFixture.BOOT - 1, true, new Claim(ONE, PERMIT, ClaimState.RUNNING));
         fixture.settle();

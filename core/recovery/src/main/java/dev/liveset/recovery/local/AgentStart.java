@@ -116,7 +116,10 @@ public final class AgentStart {
         if (isTaken() && !isDone()) {
             return "This host cannot write its list of VMs to the statefile; check the disk. " + OLD_KEY;
         }
-        return refusal != null ? refusal : previousMachine.whyNotReady();
+        String why = refusal != null ? refusal : previousMachine.whyNotReady();
+        return why.isEmpty() && !isTaken() && !takeover.knowsVms()
+                ? "The hypervisor does not answer, so it is unknown which VMs are running here. Check its service."
+                : why;
     }
 
     /**
