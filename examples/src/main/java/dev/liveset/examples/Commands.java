@@ -149,6 +149,8 @@ final class Commands {
                 || words.size() == 1
                         && List.of("-h", "--help", "-V", "--version").contains(words.get(0))) {
             return configured(root());
+        } else if (words.get(0).equals("help")) {
+            return configured(all().addSubcommand(new CommandLine.HelpCommand()));
         }
         Class<?> type = named(words.get(0));
         if (type == null || type == CompletionCommand.class || type == ManualCommand.class) {

@@ -24,6 +24,19 @@ class CommandsTest {
     }
 
     @Test
+    void shouldTakeHelpAsAWord() {
+        assertEquals(printedBy("--help"), printedBy("help"));
+        assertEquals(printedBy("rebalance", "--help"), printedBy("help", "rebalance"));
+        assertEquals(printedBy("pool", "--help"), printedBy("help", "pool", "off"));
+    }
+
+    private static String printedBy(String... words) {
+        CommandRun tool = new CommandRun();
+        assertEquals(0, tool.run(words), tool.err::toString);
+        return tool.out.toString();
+    }
+
+    @Test
     void shouldBuildOnlyTheTypedCommandWithTheSameOptions() {
         CommandLine all = Commands.all();
         for (List<String> words : List.of(List.of("vm", "migrate"), List.of("host", "off"), List.of("pool", "join"))) {
