@@ -59,6 +59,11 @@ public final class JournalLog {
     /** Null after a change. */
     private List<Positioned> history;
 
+    /** Returns about when this host has learned of the entry at a position. */
+    public static long arrivalMillis(long position) {
+        return position / PER_MILLI;
+    }
+
     /** Adds an entry of this host. */
     public synchronized void record(int self, JournalEntry draft, long nowMillis) {
         long highest =
