@@ -224,6 +224,8 @@ class PairMatrixTest {
                 "2/majority/pool/migrate-by-hand:h2/lossy-card:h1/+2.1",
                 // One of only two hosts is reset while HA is being turned off.
                 "2/majority/pool/ha-off/lossy-card:h2/-14",
+                // A host loses its power as soon as it has recorded that it disarms for a suspension.
+                "3/xenserver/pool/suspend:h2/power-cut:h2/+0.143",
             })
     void staysWithinTheLimits(String pair) {
         MATRIX.play(pair).check();

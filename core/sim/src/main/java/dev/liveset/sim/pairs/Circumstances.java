@@ -32,8 +32,11 @@ final class Circumstances {
         arrivedNanos.put(host, pool.queue().now());
     }
 
-    void onDeath(int host) {
-        hasDiedAtArrival |= arrivedNanos.containsKey(host) && pool.queue().now() - arrivedNanos.get(host) < Pace.SECOND;
+    void onDeath(SimHost host, Wishes wishes) {
+        Long arrived = arrivedNanos.get(host.index());
+        hasDiedAtArrival |= arrived != null && pool.queue().now() - arrived < Pace.SECOND;
+        // A suspension can take effect between two looks.
+        wasSuspended |= wishes.is(host, Wishes.Absence.SUSPENDED);
     }
 
     void look(Wishes wishes) {

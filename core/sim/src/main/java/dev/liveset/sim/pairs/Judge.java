@@ -101,7 +101,7 @@ final class Judge extends Checker {
     @Override
     public void onHostDied(SimHost host, String cause) {
         homes.values().removeIf(host::equals);
-        circumstances.onDeath(host.index());
+        circumstances.onDeath(host, wishes);
         wishes.set(host, Absence.SUSPENDED, false);
         if (suffers(host, Fault.Cost.HOST)) {
             ownResets++;
