@@ -163,7 +163,7 @@ final class PlannedWork {
         if (!FirstTable.hasDefaultTarget(picture.table().poolAttributes())) {
             return false;
         }
-        PlannerPool now = picture.planned();
+        PlannerPool now = picture.forMoves();
         PlannerPool.Builder back = now.toBuilder();
         List<VmView> migrating = view.vms().stream()
                 .filter(vm -> vm.state() == VmView.State.MIGRATING)

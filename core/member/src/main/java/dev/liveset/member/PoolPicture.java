@@ -549,11 +549,11 @@ final class PoolPicture {
         if (!hasDisk()) {
             return -1;
         }
-        return targets().tolerated(planned(), new SearchingPlanner());
+        return targets().tolerated(forMoves(), new SearchingPlanner());
     }
 
     private boolean fitsNow() {
-        return targets().tolerated(planned(), new SearchingPlanner()) >= 0;
+        return targets().tolerated(forMoves(), new SearchingPlanner()) >= 0;
     }
 
     private Targets targets() {

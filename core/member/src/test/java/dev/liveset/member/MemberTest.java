@@ -244,6 +244,23 @@ class MemberTest {
     }
 
     @Test
+    @Tag("slow")
+    void shouldReportTheSameCapacityOnEveryHostInShadowMode() {
+        TestMachine added = machine("b", 2);
+        Member first = start(creating(machine("a", 1)).shadow()).joined().join();
+        done(first.operations().enableHa(true));
+        done(first.operations().protect(VmSpec.builder(VM, "db").memoryMib(1000).build()));
+        done(first.operations().start(VM.uuid()).done());
+        Member second = start(added.builder().shadow());
+        first.admit(added.id, added.name, added.address).join();
+        second.joined().join();
+
+        for (Member member : List.of(first, second)) {
+            await(() -> member.view().join().failuresTolerated().orElse(0) == 1);
+        }
+    }
+
+    @Test
     void shouldAnswerAPoolSettingBeforeItHasFoundThePool(@TempDir Path empty) {
         try (Member waiting =
                 new TestMachine(empty, "w", new UUID(9, 9)).builder().start()) {
