@@ -1,7 +1,6 @@
 package dev.liveset.member;
 
 import dev.liveset.VmId;
-import dev.liveset.member.JournalEvent.Type;
 import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
@@ -23,8 +22,12 @@ final class EarlyEvents {
     /** Time for the master to end a move in the table. The VM may be moving again, so there is a limit. */
     private static final long MOVE_MILLIS = 5_000;
 
-    private static final Set<Type> OF_RUNS =
-            EnumSet.of(Type.VM_STARTED, Type.VM_RESTARTED, Type.VM_MIGRATED, Type.VM_STOPPED, Type.VM_DOWN);
+    private static final Set<JournalEvent.Type> OF_RUNS = EnumSet.of(
+            JournalEvent.Type.VM_STARTED,
+            JournalEvent.Type.VM_RESTARTED,
+            JournalEvent.Type.VM_MIGRATED,
+            JournalEvent.Type.VM_STOPPED,
+            JournalEvent.Type.VM_DOWN);
 
     private EarlyEvents() {}
 
@@ -34,7 +37,7 @@ final class EarlyEvents {
         if (!OF_RUNS.contains(event.type()) || ageMillis < -WRITE_MILLIS || ageMillis >= MOVE_MILLIS) {
             return false;
         }
-        if (event.type() != Type.VM_MIGRATED) {
+        if (event.type() != JournalEvent.Type.VM_MIGRATED) {
             return ageMillis < WRITE_MILLIS;
         }
         VmRecord record = event.vm().map(VmId::of).map(table::find).orElse(null);
