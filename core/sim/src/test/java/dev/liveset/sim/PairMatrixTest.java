@@ -220,8 +220,6 @@ class PairMatrixTest {
             strings = {
                 // The storage fails when a host has been added, and before it has started.
                 "3/xenserver/outside/add-host:h2/late-outage/+4",
-                // The source of another tool's migration has the lossy card, and the destination is reset for it.
-                "2/majority/pool/migrate-by-hand:h2/lossy-card:h1/+2.1",
                 // One of only two hosts is reset while HA is being turned off.
                 "2/majority/pool/ha-off/lossy-card:h2/-14",
                 // A host loses its power as soon as it has recorded that it disarms for a suspension.

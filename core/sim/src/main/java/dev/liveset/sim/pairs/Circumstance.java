@@ -12,8 +12,6 @@ public enum Circumstance {
     SUSPENDED,
     /** A host died less than a second after a VM had migrated to it. */
     DIED_AT_ARRIVAL,
-    /** The host with the fault and another were reset one after the other, and each time a member went on. */
-    RESET_IN_TURN,
     /** A host was added, joined, left or started its agent during the fault, or less than half a timeout before it. */
     COMING_OR_GOING;
 

@@ -70,7 +70,6 @@ final class Circumstances {
             case FAULTY_MEMBER -> fault.host() == Half.POOL || HostSet.contains(members, fault.host());
             case SUSPENDED -> wasSuspended;
             case DIED_AT_ARRIVAL -> hasDiedAtArrival;
-            case RESET_IN_TURN -> false; // Only the second reset shows that.
             case COMING_OR_GOING ->
                 faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
         };

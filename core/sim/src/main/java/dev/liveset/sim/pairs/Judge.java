@@ -37,8 +37,6 @@ final class Judge extends Checker {
     private Half fault = new Half(Fault.NOTHING, Half.POOL);
     private Fault.Cost cost = Fault.Cost.NOTHING;
     private boolean faultLasts;
-    /** The host that really has the fault, wherever the blame has gone since. */
-    private int sickHost = Half.POOL;
     /** How often the host with the fault has been reset. */
     private int ownResets;
 
@@ -53,7 +51,6 @@ final class Judge extends Checker {
 
     void onFault(Half begun, Fault.Cost mayCost) {
         fault = begun;
-        sickHost = begun.host();
         cost = mayCost;
         faultLasts = true;
         circumstances.onFault();
@@ -110,10 +107,6 @@ final class Judge extends Checker {
             report(Harm.RESET, host.name() + " was reset (" + cause + ")");
             if (fault.what().equals(Fault.LOSSY_CARD) && faultLasts) {
                 blame(host);
-            }
-            if (resets.contains(sickHost)
-                    && pool.hosts().stream().anyMatch(other -> other != host && other.isOnline())) {
-                atHarm.get(Harm.RESET).add(Circumstance.RESET_IN_TURN);
             }
         }
     }
