@@ -44,7 +44,7 @@ public final class Reports {
                 .exceptionally(failure -> Optional.empty())
                 .completeOnTimeout(Optional.empty(), ADVICE_SECONDS, TimeUnit.SECONDS)
                 .join()
-                .map(gain -> "\nAdvice: " + gain + "\n  To see them: liveset rebalance\n")
+                .map(gain -> "\nAdvice: " + gain + "\n  To see the plan: liveset rebalance\n")
                 .orElse("");
     }
 
