@@ -19,7 +19,8 @@ class ReleasedSignaturesTest {
                 "api-0.3.0.txt",
                 "api-0.4.0.txt",
                 "api-0.5.0.txt",
-                "api-0.6.0.txt"
+                "api-0.6.0.txt",
+                "api-0.7.0.txt"
             })
     void shouldKeepEveryReleasedSignature(String release) throws Exception {
         assertEquals(List.of(), ReleasedSignatures.missing(LivesetException.class, release));

@@ -28,7 +28,7 @@ class RefusalTest {
     /** Hosts and clients of earlier releases find the reason by these words. */
     @ParameterizedTest
     @CsvFileSource(
-            resources = {"refusals-0.4.0.txt", "refusals-0.5.0.txt", "refusals-0.6.0.txt"},
+            resources = {"refusals-0.4.0.txt", "refusals-0.5.0.txt", "refusals-0.6.0.txt", "refusals-0.7.0.txt"},
             delimiter = '|')
     void shouldKeepEachReleasedSentence(Refusal refusal, Reason reason, String sentence) {
         Object[] blanks =
