@@ -5,6 +5,7 @@ import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -31,7 +32,19 @@ final class EarlyEvents {
 
     private EarlyEvents() {}
 
-    static boolean isEarly(JournalEvent event, PoolTable table, long nowMillis) {
+    /** Returns those of the events after a position that a reader may have now. */
+    static List<JournalEvent> due(List<JournalEvent> events, long position, PoolTable table, long nowMillis) {
+        for (int place = 0; place < events.size(); place++) {
+            if (isEarly(events.get(place), table, nowMillis)) {
+                // A gap that does not advance the position waits too, or the reader would get it at every try.
+                boolean advances = place > 0 && events.get(place - 1).position() > position;
+                return events.subList(0, advances ? place : 0);
+            }
+        }
+        return events;
+    }
+
+    private static boolean isEarly(JournalEvent event, PoolTable table, long nowMillis) {
         long ageMillis = nowMillis - JournalLog.arrivalMillis(event.position());
         // The age is negative after the clock was set back, and by a little among very many events.
         if (!OF_RUNS.contains(event.type()) || ageMillis < -WRITE_MILLIS || ageMillis >= MOVE_MILLIS) {
