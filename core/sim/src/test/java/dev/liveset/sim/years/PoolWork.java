@@ -152,9 +152,13 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
     }
 
     /** A VM that had to stop may start on a host whose own shutdown, which the pool cannot foresee, has not begun. */
-    private void passWhileUp(Map<TestHost, Integer> delays, int second) {
+    private void playSecondOfShutdown(Map<TestHost, Integer> delays, int second) {
         Map<Guest, Integer> boots = new LinkedHashMap<>();
         site.guests(Wish.RUN).forEach(guest -> boots.put(guest, kit.bootsOf(guest.id())));
+        kit.play(delays.keySet().stream()
+                .filter(host -> delays.get(host) == second)
+                .map(host -> "switch-off " + host.name())
+                .toArray(String[]::new));
         operator.pass(1);
         boots.forEach((guest, before) -> {
             if (kit.bootsOf(guest.id()) > before
@@ -173,9 +177,8 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
         present.forEach(host -> site.set(host, Absence.SHUTDOWN));
         Map<TestHost, Integer> delays = new LinkedHashMap<>();
         site.hosts().forEach(host -> delays.put(host, operator.between(0, 4)));
-        delays.forEach((host, delay) -> kit.play(delay + " switch-off " + host.name()));
-        for (int second = 0; second < Collections.max(delays.values()); second++) {
-            passWhileUp(delays, second);
+        for (int second = 0; second <= Collections.max(delays.values()); second++) {
+            playSecondOfShutdown(delays, second);
         }
         operator.await("all machines are off", () -> site.hosts().stream().noneMatch(TestHost::isUp));
         operator.pass(operator.between(60, 600));

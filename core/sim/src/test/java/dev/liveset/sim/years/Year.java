@@ -1,5 +1,6 @@
 package dev.liveset.sim.years;
 
+import dev.liveset.agent.PoolEvent;
 import dev.liveset.member.Problem;
 import dev.liveset.sim.RealRuns;
 import dev.liveset.sim.TestHost;
@@ -164,6 +165,7 @@ final class Year {
                 .migrateLive(migration)
                 .eachHost((host, member) -> member.vms(
                                 new SiteHypervisor(host.hypervisor(), site, faults.locked()), Moment.HOST_GIB * 1024L)
+                        .customize(agent -> agent.listener(this::onEvent))
                         .journalListener(event -> {
                             judge.onEvent(event);
                             balance.onEvent(event);
@@ -181,6 +183,13 @@ final class Year {
         rest();
         if (rebalances) {
             balance.turnOn();
+        }
+    }
+
+    /** A host can be master for less than the time between two samples of the truth. */
+    private void onEvent(PoolEvent event) {
+        if (isWatching && event instanceof PoolEvent.StatusChanged) {
+            site.now();
         }
     }
 
