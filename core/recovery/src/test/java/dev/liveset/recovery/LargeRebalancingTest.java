@@ -56,7 +56,7 @@ class LargeRebalancingTest {
 
     private void passMinutes(int minutes) {
         fixture.leap(TimeUnit.MINUTES.toMillis(minutes));
-        fixture.pass(500);
+        fixture.pass(2_500); // A leap has no heartbeats, so the master waits for the next ones.
     }
 
     private List<Integer> destinations() {
