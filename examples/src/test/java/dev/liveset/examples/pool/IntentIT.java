@@ -63,6 +63,10 @@ class IntentIT {
         on("alpha", "host maintenance beta");
         awaitWebOn("alpha");
         on("alpha", "pool off");
+        // Until alpha has noted that beta has left, it depends on beta, which could prove it dead.
+        pool.await(
+                "liveset statefile dump statefile || true",
+                text -> text.contains("host[ 0].trailer.excluded_hosts = 01"));
         powerOff("alpha");
         powerOff("beta");
         pool.done("rm -r beta");

@@ -100,6 +100,8 @@ class TroubleshootingIT extends CreatedPoolTest {
         addBeta(run(0, "alpha", "pool", "token"));
         run(0, "beta", "vm", "import", list.toString());
 
+        // A pool from 'format' has no default target, so the import has set one.
+        export = export.stripTrailing() + "\n# An operator has set the target.\n";
         assertThePoolIsBack();
     }
 
