@@ -115,9 +115,12 @@ final class Balance {
                         + hosts.get(step.move().to()) + " for " + step.goal());
     }
 
-    /** A year is shorter than the pause of a VM that the operator has placed. */
+    /** A year is shorter than the pause of a VM that the operator has placed, or whose migration has failed. */
     private boolean mayMove(Guest guest, Set<UUID> moved) {
-        return guest.kind() == Guest.Kind.PLAIN && !site.isPlaced(guest) && !moved.contains(guest.id());
+        return guest.kind() == Guest.Kind.PLAIN
+                && !site.isPlaced(guest)
+                && !site.hasFailedToMigrate(guest)
+                && !moved.contains(guest.id());
     }
 
     private static double load(PlannerPool pool, int host) {

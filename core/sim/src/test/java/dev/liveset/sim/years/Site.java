@@ -45,6 +45,7 @@ final class Site {
     private final Map<Guest, Harm> harms = new HashMap<>();
 
     private final Set<Guest> placed = new HashSet<>();
+    private final Set<Guest> cutOff = new HashSet<>();
 
     Site(TestPool kit) {
         this.kit = kit;
@@ -112,6 +113,10 @@ final class Site {
 
     boolean isPlaced(Guest guest) {
         return placed.contains(guest);
+    }
+
+    boolean hasFailedToMigrate(Guest guest) {
+        return cutOff.contains(guest);
     }
 
     boolean isMigrating(Guest guest) {
@@ -185,6 +190,7 @@ final class Site {
                 harmOf(guest))));
         Moment moment = new Moment(hosts, vms, EnumSet.copyOf(facts));
         if (history.isEmpty() || !history.lastEntry().getValue().equals(moment)) {
+            noteFailedMigrations(moment);
             // Several moments can pass within a millisecond, and each of them counts.
             Instant next = history.isEmpty() ? kit.now() : history.lastKey().plusNanos(1);
             history.put(next.isAfter(kit.now()) ? next : kit.now(), moment);
@@ -201,6 +207,22 @@ final class Site {
                     .toList();
         } catch (Exception e) {
             throw new IllegalStateException("the kit's own hypervisor always answers", e);
+        }
+    }
+
+    /** An outage of the network cuts a migration off, and the guest goes on where it was. */
+    private void noteFailedMigrations(Moment now) {
+        if (history.isEmpty() || !has(Fact.NETWORK_DOWN)) {
+            return;
+        }
+        for (Moment.Vm before : history.lastEntry().getValue().vms()) {
+            if (!before.next().isEmpty()
+                    && now.vms().stream()
+                            .anyMatch(vm -> vm.guest().equals(before.guest())
+                                    && vm.next().isEmpty()
+                                    && vm.host().equals(before.host()))) {
+                cutOff.add(before.guest());
+            }
         }
     }
 
