@@ -43,6 +43,9 @@ class AgentStartTest {
         fixture.listsHang = true;
         fixture.pass(5000);
         assertFalse(fixture.recovery.readyToJoin());
+        assertEquals("", fixture.recovery.whyNotReady(), "every start waits for a listing");
+
+        fixture.recovery.onVmsListed(null);
         assertTrue(fixture.recovery.whyNotReady().startsWith("The hypervisor does not answer"));
 
         fixture.listsHang = false;

@@ -117,7 +117,7 @@ public final class AgentStart {
             return "This host cannot write its list of VMs to the statefile; check the disk. " + OLD_KEY;
         }
         String why = refusal != null ? refusal : previousMachine.whyNotReady();
-        return why.isEmpty() && !isTaken() && !takeover.knowsVms()
+        return why.isEmpty() && !isTaken() && takeover.hasListingFailed()
                 ? "The hypervisor does not answer, so it is unknown which VMs are running here. Check its service."
                 : why;
     }
