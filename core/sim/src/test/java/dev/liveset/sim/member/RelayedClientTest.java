@@ -141,8 +141,8 @@ class RelayedClientTest {
 
         mostBytes = 64 << 10;
         Journal.Subscription subscription = client.journal().follow("", (events, cursor) -> followed.addAll(events));
-        until(() -> subscription.problem().isPresent());
-        assertTrue(subscription.problem().orElseThrow().contains("too large"));
+        // On a busy machine, a first request may run out of time instead.
+        until(() -> subscription.problem().orElse("").contains("too large"));
 
         mostBytes = Integer.MAX_VALUE;
         client.journal().addListener(heard::add, Runnable::run, 0);
