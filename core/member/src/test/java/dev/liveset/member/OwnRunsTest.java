@@ -59,10 +59,18 @@ class OwnRunsTest {
         log.record(1, entries.running(type, entries.of(type, ""), run, ""), 0);
     }
 
-    private List<String> report(RunNews.Kind kind, long permit) {
+    private void masterAddsTheVm() {
+        log.record(1, new VmEntries(WEB, TABLE, 0).of(JournalEvent.Type.VM_ADDED, ""), 0);
+    }
+
+    private void queue(RunNews.Kind kind, long permit) {
         int host = kind == RunNews.Kind.SENT ? 1 : 0;
         RunNews news = new RunNews(WEB.vm(), kind, new Permit(64, permit, host, 5), 1, TABLE);
         runs.add(new OwnRuns.Report(news, POOL, 0, 0b11, 0, nowNanos));
+    }
+
+    private List<String> report(RunNews.Kind kind, long permit) {
+        queue(kind, permit);
         return after(0);
     }
 
@@ -88,6 +96,40 @@ class OwnRunsTest {
         assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
         assertEquals(List.of("web went down on h1."), report(RunNews.Kind.ENDED, 8));
         assertEquals(List.of("web started on h1."), report(RunNews.Kind.RESTARTED_IN_PLACE, 8));
+    }
+
+    @Test
+    void shouldRecordAFirstStartAtOnce() {
+        masterAddsTheVm();
+
+        assertEquals(List.of("web started on h1."), report(RunNews.Kind.STARTED, 8));
+    }
+
+    @Test
+    void shouldLeaveToTheMasterAStartThatPrecedesTheAddition() {
+        assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
+        masterAddsTheVm();
+        assertEquals(List.of(), after(1));
+        masterRecords(JournalEvent.Type.VM_STARTED, 0, 8);
+
+        assertEquals(List.of(), after(1));
+        assertFalse(runs.hasReports());
+    }
+
+    @Test
+    void shouldLeaveToTheMasterAFirstStartThatHasMissedItsTurn() {
+        masterAddsTheVm();
+        queue(RunNews.Kind.STARTED, 8);
+
+        assertEquals(List.of(), after(OwnRuns.TURN_NANOS));
+    }
+
+    @Test
+    void shouldRecordAFirstRunThatEndsBeforeTheMasterHasSeenIt() {
+        report(RunNews.Kind.STARTED, 8);
+        masterAddsTheVm();
+
+        assertEquals(List.of("web started on h1.", "web went down on h1."), report(RunNews.Kind.ENDED, 8));
     }
 
     @Test
