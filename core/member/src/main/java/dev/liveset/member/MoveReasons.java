@@ -17,6 +17,7 @@ import dev.liveset.recovery.drain.Holdup;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +74,7 @@ final class MoveReasons {
         room = new Lazy<>(() -> new Occupancy(picture.forMoves()));
     }
 
-    /** Returns a space and a sentence for each of the first VMs, the least hopeful first. */
+    /** Returns a space and a sentence for each of a few VMs, the least hopeful first. */
     static String reasons(List<Delay> delays) {
         int more = delays.size() - MOST_LISTED;
         return listed(delays).map(delay -> " " + delay.problem.message()).collect(Collectors.joining())
@@ -95,8 +96,19 @@ final class MoveReasons {
         return reasons(delays) + advice(delays);
     }
 
+    /** A VM that needs other advice takes precedence over many that need the same. */
     private static Stream<Delay> listed(List<Delay> delays) {
-        return delays.stream().sorted(Comparator.comparing(Delay::outlook)).limit(MOST_LISTED);
+        List<Delay> sorted =
+                delays.stream().sorted(Comparator.comparing(Delay::outlook)).toList();
+        Map<List<String>, Delay> firstByAdvice = new LinkedHashMap<>();
+        sorted.stream()
+                .filter(delay -> delay.outlook != Outlook.UNDER_WAY)
+                .forEach(delay -> firstByAdvice.putIfAbsent(delay.advice, delay));
+        List<Delay> chosen = Stream.concat(firstByAdvice.values().stream(), sorted.stream())
+                .distinct()
+                .limit(MOST_LISTED)
+                .toList();
+        return sorted.stream().filter(chosen::contains);
     }
 
     /** Empty for a VM that is where it should be, or does not run. */

@@ -43,6 +43,18 @@ class NightsTest {
         assertEquals(List.of(), new Night(772070281).play(false).harms());
     }
 
+    /** In this night, a host starts a VM before it has the journal's entry that adds the VM. */
+    @Test
+    void shouldRecordTheFirstStartOfAVmOnce() {
+        assertEquals(List.of(), new Night(118980016).play(false).harms());
+    }
+
+    /** In this night, seven VMs are not back, and the sixth is the only one that must be started by hand. */
+    @Test
+    void shouldGiveEveryPieceOfAdviceWhenTooManyVmsAreNotBackToListThem() {
+        assertEquals(List.of(), new UpdateNight(118980078).play(true).harms());
+    }
+
     private static long[] seeds(String usual) {
         String[] range = System.getProperty("liveset.nights", usual).split("-", 2);
         return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))
