@@ -117,11 +117,22 @@ class OwnRunsTest {
     }
 
     @Test
-    void shouldLeaveToTheMasterAFirstStartThatHasMissedItsTurn() {
+    void shouldLeaveToTheMasterAFirstStartThatHasMissedItsTurnButNotForEver() {
         masterAddsTheVm();
         queue(RunNews.Kind.STARTED, 8);
 
         assertEquals(List.of(), after(OwnRuns.TURN_NANOS));
+        assertEquals(List.of("web started on h1."), after(OwnRuns.PATIENCE_NANOS));
+    }
+
+    @Test
+    void shouldRecordNoStartAfterTheRemovalOfItsVm() {
+        report(RunNews.Kind.STARTED, 8);
+        masterAddsTheVm();
+        log.record(1, new VmEntries(WEB, TABLE, 0).of(JournalEvent.Type.VM_REMOVED, ""), 0);
+
+        assertEquals(List.of(), after(OwnRuns.PATIENCE_NANOS));
+        assertFalse(runs.hasReports());
     }
 
     @Test
