@@ -117,12 +117,12 @@ class OwnRunsTest {
     }
 
     @Test
-    void shouldLeaveToTheMasterAFirstStartThatHasMissedItsTurnButNotForEver() {
+    void shouldLeaveToTheMasterAFirstStartThatHasMissedItsTurn() {
         masterAddsTheVm();
         queue(RunNews.Kind.STARTED, 8);
 
         assertEquals(List.of(), after(OwnRuns.TURN_NANOS));
-        assertEquals(List.of("web started on h1."), after(OwnRuns.PATIENCE_NANOS));
+        assertEquals(List.of(), after(OwnRuns.PATIENCE_NANOS));
     }
 
     @Test
@@ -139,6 +139,7 @@ class OwnRunsTest {
     void shouldRecordAFirstRunThatEndsBeforeTheMasterHasSeenIt() {
         report(RunNews.Kind.STARTED, 8);
         masterAddsTheVm();
+        after(OwnRuns.PATIENCE_NANOS);
 
         assertEquals(List.of("web started on h1.", "web went down on h1."), report(RunNews.Kind.ENDED, 8));
     }
