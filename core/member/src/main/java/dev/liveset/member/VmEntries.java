@@ -17,6 +17,9 @@ record VmEntries(VmRecord vm, PoolTable table, long millis) {
     /** The detail of a stop by {@code pool off}. */
     static final String WITH_THE_POOL = "pool-off";
 
+    /** The detail of an addition that the master follows with the VM's start. */
+    static final String FOUND_RUNNING = "running";
+
     private static final Pattern PERMIT = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
 
     /** Where and under which permit a VM runs. */

@@ -59,8 +59,11 @@ class OwnRunsTest {
         log.record(1, entries.running(type, entries.of(type, ""), run, ""), 0);
     }
 
-    private void masterAddsTheVm() {
-        log.record(1, new VmEntries(WEB, TABLE, 0).of(JournalEvent.Type.VM_ADDED, ""), 0);
+    private void masterAddsTheVm(String detail) {
+        log.record(
+                1,
+                new VmEntries(WEB, TABLE, 0).of(JournalEvent.Type.VM_ADDED, "").with(Field.DETAIL, detail),
+                0);
     }
 
     private void queue(RunNews.Kind kind, long permit) {
@@ -99,16 +102,17 @@ class OwnRunsTest {
     }
 
     @Test
-    void shouldRecordAFirstStartAtOnce() {
-        masterAddsTheVm();
+    void shouldRecordAFirstStartAsSoonAsItsVmIsAdded() {
+        assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
+        masterAddsTheVm("");
 
-        assertEquals(List.of("web started on h1."), report(RunNews.Kind.STARTED, 8));
+        assertEquals(List.of("web started on h1."), after(1));
     }
 
     @Test
-    void shouldLeaveToTheMasterAStartThatPrecedesTheAddition() {
+    void shouldLeaveToTheMasterTheStartOfAVmThatItHasFoundRunning() {
         assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
-        masterAddsTheVm();
+        masterAddsTheVm(VmEntries.FOUND_RUNNING);
         assertEquals(List.of(), after(1));
         masterRecords(JournalEvent.Type.VM_STARTED, 0, 8);
 
@@ -118,7 +122,7 @@ class OwnRunsTest {
 
     @Test
     void shouldLeaveToTheMasterAFirstStartThatHasMissedItsTurn() {
-        masterAddsTheVm();
+        masterAddsTheVm("");
         queue(RunNews.Kind.STARTED, 8);
 
         assertEquals(List.of(), after(OwnRuns.TURN_NANOS));
@@ -128,7 +132,7 @@ class OwnRunsTest {
     @Test
     void shouldRecordNoStartAfterTheRemovalOfItsVm() {
         report(RunNews.Kind.STARTED, 8);
-        masterAddsTheVm();
+        masterAddsTheVm("");
         log.record(1, new VmEntries(WEB, TABLE, 0).of(JournalEvent.Type.VM_REMOVED, ""), 0);
 
         assertEquals(List.of(), after(OwnRuns.PATIENCE_NANOS));
@@ -137,8 +141,8 @@ class OwnRunsTest {
 
     @Test
     void shouldRecordAFirstRunThatEndsBeforeTheMasterHasSeenIt() {
-        report(RunNews.Kind.STARTED, 8);
-        masterAddsTheVm();
+        masterAddsTheVm("");
+        queue(RunNews.Kind.STARTED, 8);
         after(OwnRuns.PATIENCE_NANOS);
 
         assertEquals(List.of("web started on h1.", "web went down on h1."), report(RunNews.Kind.ENDED, 8));
