@@ -46,6 +46,12 @@ class WholePoolE2E extends MachinesTest {
                             && !entry.what().contains("rule 2")
                             && !entry.what().contains("without statefile"));
         }
+        // A host that loses the storage again at once counts as still reconnecting, and gets 90 s more.
+        timeline.await(
+                "the pool reports the end of the outage",
+                repaired,
+                30,
+                entry -> entry.what().contains("HA_STATEFILE_LOST: Resolved"));
         allIsWellAgain();
         for (int vm = 0; vm < after.length; vm++) {
             assertTrue(after[vm] > before[vm], "vm" + (vm + 1) + " wrote on");
