@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Provokes each refusal that advises a command, does what it says, and finds the VM running with its data. */
 @Tag("release")
@@ -67,16 +69,22 @@ class AdviceIT extends OperatorStory {
         stop("base");
     }
 
-    @Test
-    void shouldBootRatherThanResumeSavedMemoryOverRestoredDisks() throws Exception {
-        protect("saved");
+    /** The advised start names no host, so the test chooses one: h1 has the saved memory, and h2 only its copy. */
+    @ParameterizedTest(name = "on {0}")
+    @ValueSource(strings = {"h1", "h2"})
+    void shouldBootRatherThanResumeSavedMemoryOverRestoredDisks(String host) throws Exception {
+        String vm = "saved-for-" + host;
+        protect(vm);
         pair.type(
-                "h1", "virsh desc saved --live remembered && virsh managedsave saved && rm -r images/saved/.liveset*");
-        await("it stays down", () -> order("vm get saved power-state").equals("halted"));
-        follow("h1", refusal("saved"));
-        assertCountsOn("saved");
-        assertFalse(pair.type("h1", "virsh desc saved").contains("remembered"));
-        stop("saved");
+                "h1",
+                "virsh desc %1$s --live remembered && virsh managedsave %1$s && rm -r images/%1$s/.liveset*"
+                        .formatted(vm));
+        await("it stays down", () -> order("vm get " + vm + " power-state").equals("halted"));
+        order("vm set " + vm + " hosts=" + host);
+        follow("h1", refusal(vm));
+        assertCountsOn(vm);
+        assertFalse(pair.type(host, "virsh desc --live " + vm).contains("remembered"));
+        stop(vm);
     }
 
     @Test
