@@ -12,6 +12,8 @@ import dev.liveset.VmId;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.ManifestBuilder;
 import dev.liveset.recovery.Permit;
@@ -164,6 +166,17 @@ class OwnRunsTest {
 
         assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
         assertTrue(after(OwnRuns.TURN_NANOS).get(0).startsWith("web restarted on h1"));
+    }
+
+    @Test
+    void shouldNotWaitForTheMasterWithTheRestartOfAVmThatIsBeingReleased() {
+        masterRecords(JournalEvent.Type.VM_LOST, 1, 7);
+        VmRecord released = WEB.withAttributes(Attributes.NONE.with(Attribute.UNMANAGED, true));
+        PoolTable table = new PoolTable(64, 2, true, 0, List.of(), List.of(released));
+        RunNews news = new RunNews(WEB.vm(), RunNews.Kind.STARTED, new Permit(64, 8, 0, 5), 1, table);
+        runs.add(new OwnRuns.Report(news, POOL, 0, 0b11, 0, nowNanos));
+
+        assertTrue(after(0).get(0).startsWith("web restarted on h1"));
     }
 
     @Test

@@ -205,6 +205,7 @@ class PairMatrixTest {
                 "3/xenserver/pool/resume:h2/maintenance:h2/+1",
                 // A VM is released as soon as it has restarted.
                 "3/xenserver/pool/release-vm:h2/daemon-hang:h2/-2",
+                "2/majority/pool/release-vm:h2/daemon-hang:h2/-2",
                 // A source stops a VM that cannot migrate, and cannot tell the destination.
                 "2/majority/pool/reboot:h1/switch-down/+24",
                 // A handle from the previous agent is replaced.
