@@ -97,7 +97,6 @@
                             <includes>
                                 <include>dev/liveset/contract/*Contract.*</include>
                                 <include>dev/liveset/contract/*Contract$*</include>
-                                <include>dev/liveset/contract/ReleasedSignatures*</include>
                             </includes>
                         </configuration>
                     </execution>
@@ -310,7 +309,6 @@
                                     <classifier>contract-sources</classifier>
                                     <includes>
                                         <include>dev/liveset/contract/*Contract.java</include>
-                                        <include>dev/liveset/contract/ReleasedSignatures*</include>
                                     </includes>
                                 </configuration>
                             </execution>

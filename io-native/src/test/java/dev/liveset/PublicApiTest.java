@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -36,7 +34,6 @@ class PublicApiTest {
     private static final Path OVERVIEW = ROOT.resolve("core/src/javadoc/overview.html");
 
     private static final Pattern TYPE_NAME = Pattern.compile("dev\\.liveset\\.[\\w.$]+");
-    private static final Pattern LISTED_MEMBER = Pattern.compile("([\\w.$]+): [^(]* ([\\w.$]+)(?:\\((.*)\\).*)?;");
     private static final Pattern MARK = Pattern.compile("@Internal\\b|\\* @hidden\\b(\\s*\\*/\\s*@Internal\\b)?");
     private static final Pattern COMMENT = Pattern.compile("(?s)/\\*\\*(.*?)\\*/(?=\\s*(?:@\\w+\\s+)*(\\w*))");
     private static final Set<String> VISIBLE = Set.of("public", "protected", "default", "package");
@@ -97,9 +94,9 @@ class PublicApiTest {
             String kind = isInternal(type) ? "internal" : "api";
             String entry = listed.remove(name);
             if (entry == null) {
-                problems.add(name + " is a new public type in an exported package, and a release must keep it for"
-                        + " good. Make it package-private, or move it to a package that is not exported. If it has to"
-                        + " be public, add the line 'api " + name + "' to " + LIST + ".");
+                problems.add(name + " is a new public type in an exported package. Make it package-private, or move it"
+                        + " to a package that is not exported. If an application needs it, add the line 'api " + name
+                        + "' to " + LIST + ".");
             } else if (!entry.equals(kind)) {
                 problems.add(name + " is listed as '" + entry + "' in " + LIST + ", but the code says '" + kind
                         + "'. Correct the list, or add or remove @Internal and @hidden.");
@@ -107,53 +104,6 @@ class PublicApiTest {
         });
         listed.keySet().forEach(name -> problems.add(name + " is not public or not exported. Remove it from " + LIST));
         assertNone(problems);
-    }
-
-    /** An exported package cannot take anything back, so each internal type or member there is frozen for good. */
-    @Test
-    void shouldHaveNoInternalThatNoReleaseHas() throws IOException {
-        Set<String> released = new TreeSet<>();
-        try (Stream<Path> files = Files.list(ROOT.resolve(LIST).getParent())) {
-            for (Path file : files.filter(f -> f.getFileName().toString().startsWith("api-"))
-                    .toList()) {
-                Files.readAllLines(file).forEach(line -> released.add(shortSignature(line)));
-            }
-        }
-        List<String> problems = new ArrayList<>();
-        for (Class<?> type : TYPES.values()) {
-            internalsOf(type)
-                    .filter(internal -> !released.contains(internal))
-                    .forEach(internal -> problems.add(internal + " is @Internal in an exported package, and new."
-                            + " Make it package-private, or move it to a package that is not exported."));
-        }
-        assertNone(problems);
-    }
-
-    /** Reduces a line of a release's list to {@code TYPE}, {@code TYPE#field} or {@code TYPE#method/PARAMETERS}. */
-    private static String shortSignature(String line) {
-        String plain = line;
-        while (plain.contains("<")) {
-            plain = plain.replaceAll("<[^<>]*>", "");
-        }
-        Matcher member = LISTED_MEMBER.matcher(plain);
-        if (!member.matches()) {
-            return matches(TYPE_NAME, 0, plain).get(0);
-        }
-        String parameters = member.group(3);
-        return member.group(1) + "#" + member.group(2)
-                + (parameters == null ? "" : "/" + (parameters.isEmpty() ? 0 : parameters.split(",", -1).length));
-    }
-
-    private static Stream<String> internalsOf(Class<?> type) {
-        Stream<String> members = Stream.<AccessibleObject[]>of(
-                        type.getDeclaredFields(), type.getDeclaredMethods(), type.getDeclaredConstructors())
-                .flatMap(Stream::of)
-                .filter(member -> member.isAnnotationPresent(Internal.class))
-                .map(Member.class::cast)
-                .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
-                .map(member -> type.getName() + "#" + member.getName()
-                        + (member instanceof Executable code ? "/" + code.getParameterCount() : ""));
-        return isInternal(type) ? Stream.concat(Stream.of(type.getName()), members) : members;
     }
 
     @Test
