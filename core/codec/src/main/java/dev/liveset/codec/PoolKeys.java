@@ -22,15 +22,18 @@ import org.jspecify.annotations.NullMarked;
  * The secret keys with which a pool's hosts sign their packets and statefile writes. A host signs with the first key
  * and accepts data signed with any of the keys. Keys never appear in logs or in {@link #toString()}.
  *
- * <p>{@code KeyChange} replaces the key while HA is on.
+ * <p>{@code KeyChange} replaces the key while HA is on, or gives a pool its first one. Meanwhile, one of a host's two
+ * keys is the word {@code none}, which stands for unsigned data.
  */
 @NullMarked
 public final class PoolKeys {
     /** The minimum length of a key, in bytes. */
     public static final int MIN_KEY_BYTES = 16;
 
-    private static final PoolKeys NONE = new PoolKeys(List.of());
+    private static final String NO_KEY = "none";
+    private static final PoolKeys NONE = new PoolKeys(List.of(new byte[0]));
 
+    /** One or two. An empty one stands for no key. */
     private final List<byte[]> keys;
 
     private PoolKeys(List<byte[]> keys) {
@@ -92,7 +95,9 @@ public final class PoolKeys {
         try {
             for (String line : lines) {
                 number++;
-                if (!line.isBlank() && !line.strip().startsWith("#")) {
+                if (line.strip().equals(NO_KEY)) {
+                    keys.add(new byte[0]);
+                } else if (!line.isBlank() && !line.strip().startsWith("#")) {
                     byte[] key = HexFormat.of().parseHex(line.strip());
                     if (key.length < MIN_KEY_BYTES) {
                         throw invalid(source + " holds a key of " + key.length + " bytes in line " + number
@@ -121,16 +126,24 @@ public final class PoolKeys {
 
     /** Returns the content of a {@linkplain #read key file}, to store keys that were made or received. Never log it. */
     public String text() {
-        return keys.stream().map(key -> HexFormat.of().formatHex(key) + "\n").collect(Collectors.joining());
+        return keys.stream()
+                .map(key -> (key.length == 0 ? NO_KEY : HexFormat.of().formatHex(key)) + "\n")
+                .collect(Collectors.joining());
     }
 
     /** Returns whether there is at least one key. */
     public boolean isPresent() {
-        return !keys.isEmpty();
+        return keys.stream().anyMatch(key -> key.length > 0);
+    }
+
+    /** Returns whether unsigned data is accepted: there is no key, or the pool is still getting its first one. */
+    public boolean acceptsUnsigned() {
+        return keys.stream().anyMatch(key -> key.length == 0);
     }
 
     /**
-     * Returns copies of the keys, for the observer module, which does not know this class.
+     * Returns copies of the keys, for the observer module, which does not know this class. An empty one stands for
+     * no key.
      *
      * @hidden
      */
@@ -139,9 +152,15 @@ public final class PoolKeys {
         return keys.stream().map(byte[]::clone).toList();
     }
 
-    /** Returns one HMAC for each accepted key, with the signing key first. */
+    /** Returns one HMAC for each accepted key, with the signing key first, and null for no key. */
     HmacSha256[] codes() {
-        return keys.stream().map(HmacSha256::new).toArray(HmacSha256[]::new);
+        return keys.stream()
+                .map(key -> key.length == 0 ? null : new HmacSha256(key))
+                .toArray(HmacSha256[]::new);
+    }
+
+    PoolKeys onlySigning() {
+        return new PoolKeys(keys.subList(0, 1));
     }
 
     Seal seal() {
@@ -161,6 +180,6 @@ public final class PoolKeys {
 
     @Override
     public String toString() {
-        return "PoolKeys[" + keys.size() + "]";
+        return "PoolKeys[" + keys.stream().filter(key -> key.length > 0).count() + "]";
     }
 }

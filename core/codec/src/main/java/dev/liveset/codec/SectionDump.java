@@ -172,7 +172,7 @@ final class SectionDump {
     private String vouched(int at, int offset, int magic) {
         return switch (trailer.check(memory, at, offset, magic)) {
             case VALID ->
-                checksSignatures || !isSigned(at + offset)
+                checksSignatures || !Seal.isSigned(memory, at + offset + TrailerLayout.CRC)
                         ? "with our trailer"
                         : "with our trailer, signed; no key was given to check it";
             case MISSING -> "without our trailer";
@@ -276,12 +276,6 @@ final class SectionDump {
         fields.put("trailer.generation", DiskId.binaryText(memory, at + TrailerLayout.GENERATION));
         Seal.addFields(memory, at + TrailerLayout.CRC, "trailer.", fields);
         return true;
-    }
-
-    private boolean isSigned(int trailerAt) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        Seal.addFields(memory, trailerAt + TrailerLayout.CRC, "", fields);
-        return "yes".equals(fields.get("signed"));
     }
 
     /** Returns the text with zeros omitted and other unprintable characters replaced by dots. */

@@ -4,7 +4,10 @@ import dev.liveset.HostSet;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.bytes.Seal;
+import dev.liveset.codec.bytes.TrailerLayout;
 import dev.liveset.codec.region.Geometry;
+import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -74,6 +77,24 @@ public record StatefileDump(List<Part> parts) {
     }
 
     /**
+     * Returns whether the header is intact, and shows that a host with these keys does not belong to the pool. Unlike
+     * {@link #of}, this reads only one page.
+     *
+     * @hidden
+     */
+    @Internal
+    public static boolean needsOtherKeys(StatefileVdi image, PoolKeys keys) throws IOException {
+        try (CheckedMemory page = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
+            image.read(0, page.buffer(0, CheckedMemory.PAGE_BYTES));
+            int crc = GlobalSectionLayout.TRAILER + TrailerLayout.CRC;
+            Seal.Verdict verdict =
+                    keys.seal().check(page, 0, crc, GlobalSectionLayout.TRAILER + TrailerLayout.BYTES, 0);
+            return verdict == Seal.Verdict.FORGED
+                    || verdict == Seal.Verdict.AUTHENTIC && !keys.isPresent() && Seal.isSigned(page, crc);
+        }
+    }
+
+    /**
      * Returns the hosts, or "the header", whose data cannot be read or needs a key other than the signing one.
      *
      * @hidden
@@ -81,7 +102,7 @@ public record StatefileDump(List<Part> parts) {
     @Internal
     public static List<String> needingOldKey(StatefileVdi image, PoolConfig pool, PoolKeys keys) throws IOException {
         Map<String, String> withoutOld = new HashMap<>();
-        of(image, PoolKeys.of(keys.secrets().get(0))).parts.forEach(part -> withoutOld.put(part.name, part.verdict));
+        of(image, keys.onlySigning()).parts.forEach(part -> withoutOld.put(part.name, part.verdict));
         Set<String> owners = new LinkedHashSet<>();
         for (Part part : of(image, keys).parts) {
             boolean isRead = part.isValid() || !part.fields.isEmpty();

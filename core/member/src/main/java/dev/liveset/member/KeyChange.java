@@ -3,7 +3,6 @@ package dev.liveset.member;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +10,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the pool's key while HA is on. All hosts pass each {@link Stage} before any enters the next, so they can always
+ * Changes the pool's key while HA is on, or gives a pool its first key. All hosts pass each {@link Stage} before any enters the next, so they can always
  * read each other. The hosts' keys are the only record of progress: to resume a change, run it again with the same key.
- * To take it back, run one with the old key.
+ * To take it back, run one with the old key. A first key needs Liveset 0.8.0 on all hosts, and cannot be taken back.
  */
 @NullMarked
 public final class KeyChange {
@@ -59,7 +58,7 @@ public final class KeyChange {
 
     /** Returns the change to the given single key. Store that key before you run the change. */
     public static KeyChange to(PoolKeys newKey) {
-        if (newKey.secrets().size() != 1) {
+        if (newKey.secrets().size() != 1 || !newKey.isPresent()) {
             throw refused("Give exactly one new key.");
         }
         return new KeyChange(newKey.secrets().get(0));
@@ -71,7 +70,7 @@ public final class KeyChange {
     }
 
     private static String fingerprint(byte[] key) {
-        return Secrets.sign(key, "liveset fingerprint");
+        return key.length == 0 ? "" : Secrets.sign(key, "liveset fingerprint");
     }
 
     static Stage stageOf(PoolKeys held, String fingerprint) {
@@ -87,26 +86,28 @@ public final class KeyChange {
     /**
      * Returns the keys that a host needs for a stage, given those that it has stored.
      *
-     * @throws LivesetException if the host has no key, or is in the middle of a change to another key
+     * @throws LivesetException if the host is in the middle of a change to another key
      */
     public PoolKeys keysAt(Stage stage, PoolKeys stored) {
-        List<byte[]> old = stored.secrets().stream()
-                .filter(other -> !Arrays.equals(other, key))
+        String fresh = PoolKeys.of(key).text();
+        List<String> old = stored.text()
+                .lines()
+                .map(line -> line + "\n")
+                .filter(other -> !other.equals(fresh))
                 .toList();
-        if (!stored.isPresent()) {
-            throw refused("A pool without a key cannot get one while it runs.");
-        } else if (old.size() > 1) {
+        if (old.size() > 1) {
             throw refused("A change to another key is unfinished. Finish that one first.");
         } else if (stage == Stage.DONE) {
             return PoolKeys.of(key);
         } else if (old.isEmpty()) {
             throw refused("The old key is no longer stored, but the pool still needs it. Put it back first.");
         }
-        return switch (stage) {
-            case ACCEPTING -> PoolKeys.of(old.get(0), key);
-            case SIGNING -> PoolKeys.of(key, old.get(0));
-            default -> PoolKeys.of(old.get(0));
-        };
+        return PoolKeys.parse(
+                switch (stage) {
+                    case ACCEPTING -> old.get(0) + fresh;
+                    case SIGNING -> fresh + old.get(0);
+                    default -> old.get(0);
+                });
     }
 
     /** Brings every host to {@link Stage#DONE}, one at a time. It blocks, and needs all hosts online. */

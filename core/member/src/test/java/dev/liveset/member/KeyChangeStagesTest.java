@@ -57,7 +57,7 @@ class KeyChangeStagesTest {
             }
             keys.put(host, change.keysAt(stage, keys.get(host)));
             for (PoolKeys writer : keys.values()) {
-                String signing = Secrets.hex(writer.secrets().get(0));
+                String signing = writer.text().lines().findFirst().orElseThrow();
                 keys.values().forEach(reader -> assertTrue(reader.text().contains(signing)));
             }
         }
@@ -81,6 +81,17 @@ class KeyChangeStagesTest {
         for (int done = 0; done < 9; done++) {
             interruptedAfter(done).run(fresh, 9 - done);
             interruptedAfter(done).run(old, 9);
+        }
+    }
+
+    @Test
+    void shouldGiveAPoolItsFirstKeyAndResumeAfterAnyRestart() throws Exception {
+        for (int done = 0; done < 9; done++) {
+            Pool pool = new Pool();
+            pool.keys.replaceAll((host, any) -> PoolKeys.none());
+            int restarts = done;
+            assertThrows(IOException.class, () -> pool.run(fresh, restarts));
+            pool.run(fresh, 9 - done);
         }
     }
 

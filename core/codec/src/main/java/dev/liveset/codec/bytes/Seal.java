@@ -2,8 +2,10 @@ package dev.liveset.codec.bytes;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Computes and verifies the seal of a record in memory: a CRC32C and, if the pool has a key, an HMAC. A record is
@@ -21,11 +23,18 @@ public final class Seal {
     /** The CRC32C of any bytes that end with their own CRC32C. Checking for it saves reading and comparing that field. */
     private static final int RESIDUE = 0x48674bc7;
 
+    /** Null if records are written without an HMAC. */
+    private final HmacSha256 signing;
+
     private final HmacSha256[] codes;
+    private final boolean acceptsUnsigned;
     private final byte[] found = new byte[HmacSha256.BYTES];
 
-    public Seal(HmacSha256[] codes) {
-        this.codes = codes;
+    /** @param keys the signing key first; null stands for no key */
+    public Seal(HmacSha256[] keys) {
+        signing = keys[0];
+        codes = Arrays.stream(keys).filter(Objects::nonNull).toArray(HmacSha256[]::new);
+        acceptsUnsigned = codes.length < keys.length;
     }
 
     /**
@@ -38,12 +47,12 @@ public final class Seal {
     public void put(CheckedMemory memory, int begin, int crcOffset, int tail, int tailLength) {
         memory.putInt(crcOffset, crc(memory, begin, crcOffset, tail, tailLength));
         int hmacOffset = crcOffset + Integer.BYTES;
-        if (codes.length == 0) {
+        if (signing == null) {
             for (int at = 0; at < HmacSha256.BYTES; at += Long.BYTES) { // A constant count unrolls.
                 memory.putLong(hmacOffset + at, 0);
             }
         } else {
-            byte[] code = code(codes[0], memory, begin, hmacOffset, tail, tailLength);
+            byte[] code = code(signing, memory, begin, hmacOffset, tail, tailLength);
             memory.putBytes(hmacOffset, code, 0, HmacSha256.BYTES);
         }
     }
@@ -59,7 +68,7 @@ public final class Seal {
         if (!isIntact(memory, begin, crcOffset, tail, tailLength)) {
             return Verdict.CORRUPT;
         }
-        return codes.length == 0 ? Verdict.AUTHENTIC : Verdict.FORGED;
+        return acceptsUnsigned ? Verdict.AUTHENTIC : Verdict.FORGED;
     }
 
     private static boolean isIntact(CheckedMemory memory, int begin, int crcOffset, int tail, int tailLength) {
@@ -80,27 +89,32 @@ public final class Seal {
     }
 
     /**
-     * Returns whether this authentic record is signed with the current key. Always true without a key, because nothing
+     * Returns whether this authentic record is signed with the current key. Always true without a signing key, because nothing
      * needs to be signed again.
      */
     public boolean isCurrent(CheckedMemory memory, int begin, int crcOffset, int tail, int tailLength) {
-        if (codes.length == 0) {
+        if (signing == null) {
             return true;
         }
         int hmacOffset = crcOffset + Integer.BYTES;
         memory.getBytes(hmacOffset, found, 0, HmacSha256.BYTES);
-        return MessageDigest.isEqual(code(codes[0], memory, begin, hmacOffset, tail, tailLength), found);
+        return MessageDigest.isEqual(code(signing, memory, begin, hmacOffset, tail, tailLength), found);
     }
 
     /** Adds the seal's fields to a dump, with the given prefix on their names. */
     public static void addFields(CheckedMemory memory, int crcOffset, String prefix, Map<String, Object> fields) {
+        fields.put(prefix + "crc", String.format(Locale.ROOT, "0x%08x", memory.getInt(crcOffset)));
+        fields.put(prefix + "signed", isSigned(memory, crcOffset) ? "yes" : "no");
+    }
+
+    /** Returns whether the record has an HMAC, whichever key has made it. */
+    public static boolean isSigned(CheckedMemory memory, int crcOffset) {
         int written = 0;
         for (int at = 0; at < HmacSha256.BYTES; at++) {
             written += memory.getByte(crcOffset + Integer.BYTES + at) == 0 ? 0 : 1;
         }
-        fields.put(prefix + "crc", String.format(Locale.ROOT, "0x%08x", memory.getInt(crcOffset)));
         // No CRC covers these bytes, so a few nonzero bytes indicate damage, not an HMAC.
-        fields.put(prefix + "signed", written > HmacSha256.BYTES / 2 ? "yes" : "no");
+        return written > HmacSha256.BYTES / 2;
     }
 
     private static int crc(CheckedMemory memory, int begin, int crcOffset, int tail, int tailLength) {

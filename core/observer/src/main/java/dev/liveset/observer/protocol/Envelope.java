@@ -44,7 +44,7 @@ final class Envelope {
     private final byte[] pool;
     private final List<Mac> macs = new ArrayList<>();
 
-    /** Without keys, a publicly known key takes their place. It detects damage, but not forgery. */
+    /** A publicly known key takes the place of a missing or empty one. It detects damage, but not forgery. */
     Envelope(String poolName, List<byte[]> keys) {
         if (keys.size() > MAX_KEYS) {
             throw new IllegalArgumentException("Give one key, or two during a key change, not " + keys.size() + ".");
@@ -52,7 +52,8 @@ final class Envelope {
         try {
             byte[] name = poolName.getBytes(StandardCharsets.UTF_8);
             pool = Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(name), POOL_BYTES);
-            for (byte[] key : keys.isEmpty() ? List.of(new byte[MIN_KEY_BYTES]) : keys) {
+            for (byte[] given : keys.isEmpty() ? List.of(new byte[0]) : keys) {
+                byte[] key = given.length == 0 ? new byte[MIN_KEY_BYTES] : given;
                 if (key.length < MIN_KEY_BYTES) {
                     throw new IllegalArgumentException("A pool key has at least " + MIN_KEY_BYTES
                             + " bytes, but this one has " + key.length + ".");

@@ -99,7 +99,7 @@ public final class UdpPoolObserver implements PoolObserver {
 
     /**
      * Reads a copy of the hosts' key file, which has one hexadecimal key per line. Blank lines and lines that start
-     * with {@code #} are ignored.
+     * with {@code #} are ignored. The line {@code none}, of a pool that is getting its first key, gives an empty key.
      *
      * @throws IOException if the file cannot be read, is malformed, exceeds 1 MiB or has no key
      */
@@ -111,6 +111,10 @@ public final class UdpPoolObserver implements PoolObserver {
         for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
             String hex = line.replace("\uFEFF", "").strip();
             if (hex.isEmpty() || hex.startsWith("#")) {
+                continue;
+            }
+            if (hex.equals("none")) {
+                keys.add(new byte[0]);
                 continue;
             }
             if (hex.length() % 2 != 0 || !hex.matches("\\p{XDigit}+")) {
