@@ -12,23 +12,21 @@ import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Reports a hypervisor's exceptions, and has each start checked for a VM that the watchdog cannot stop. */
+/** Reports a hypervisor's exceptions. */
 final class ObservedHypervisor implements HypervisorPort {
     private static final String LISTING = "Listing the hypervisor's VMs";
 
     private final HypervisorPort behind;
     private final ApplicationErrors errors;
-    private final ChildVms children;
 
-    ObservedHypervisor(HypervisorPort behind, ApplicationErrors errors, ChildVms children) {
+    ObservedHypervisor(HypervisorPort behind, ApplicationErrors errors) {
         this.behind = behind;
         this.errors = errors;
-        this.children = children;
     }
 
     @Override
     public void start(VmRecord vm, Permit permit, Consumer<Throwable> end) {
-        behind.start(vm, permit, reporting("Starting a VM", children.checking(vm, end)));
+        behind.start(vm, permit, reporting("Starting a VM", end));
     }
 
     @Override

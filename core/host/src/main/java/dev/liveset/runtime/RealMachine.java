@@ -13,6 +13,7 @@ import dev.liveset.recovery.TableRecovery;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.calls.BlockingHypervisor;
+import dev.liveset.runtime.calls.ConfirmedStops;
 import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
@@ -171,7 +172,7 @@ final class RealMachine implements Machine {
 
     @Override
     public HypervisorPort hypervisor(Hypervisor hypervisor) {
-        return new BlockingHypervisor(hypervisor);
+        return new BlockingHypervisor(new ConfirmedStops(hypervisor));
     }
 
     @Override

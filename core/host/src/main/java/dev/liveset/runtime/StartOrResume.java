@@ -28,11 +28,11 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
         boolean mayGoOn = spec.pool().mode() == PoolConfig.Mode.STRICT; // xhad cannot handle a resume
         LifeNote former = mayGoOn ? ResumeNotes.read(files, spec.pool(), bootId) : null;
         long process = former == null ? 0 : former.incarnation + former.successions;
-        machine.resumeNotes().noteReach(spec.bootId() == null && endsEveryVm(spec, files));
+        machine.resumeNotes().noteReach(spec.bootId() == null && endsEveryVm(spec));
         if (former != null
                 && former.mayGoOn(self, spec.clock().getAsLong())
                 && incarnations.isLast(process, bootId)
-                && takeUp(spec, files, former)) {
+                && takeUp(spec, former)) {
             // The record first: if this process dies in between, the next one must not take it for a later agent.
             machine.resumeNotes().begin(files, spec.pool(), bootId, former.incarnation, former);
             return new StartOrResume(incarnations.goOn(former.incarnation, process + 1, bootId), former, false);
@@ -40,17 +40,15 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
         if (!spec.letIn() && spec.pool().mode() == PoolConfig.Mode.STRICT) {
             Quarantine.check(files, self, spec.pool().idsOf(spec.pool().allHosts()), machine.wallClockMillis());
         }
-        if (former != null && former.mayBeDisarmed(self) && takeUp(spec, files, former)) {
+        if (former != null && former.mayBeDisarmed(self) && takeUp(spec, former)) {
             spec.watchdog().disarm();
-        } else if (former != null && former.awaitsReset(self, spec.clock().getAsLong()) && endsEveryVm(spec, files)) {
+        } else if (former != null && former.awaitsReset(self, spec.clock().getAsLong()) && endsEveryVm(spec)) {
             // The other hosts would treat a new incarnation as proof of a reset that has not happened. The manifest
             // may not show the watchdog as armed yet, so the resume record decides.
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
                     "The previous Liveset process ended with the watchdog armed and the machine has not been reset since. It is unsafe to feed that watchdog again, so wait for the reset, or reboot the machine.");
-        } else if (spec.bootId() == null
-                && endsOnlyProcesses(spec, files)
-                && ResumeNotes.deadlineNanos(files, bootId) != 0) {
+        } else if (spec.bootId() == null && endsOnlyProcesses(spec) && ResumeNotes.deadlineNanos(files, bootId) != 0) {
             // A new incarnation would overwrite the record by which a later start recognizes the fence.
             throw new LivesetException(
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
@@ -78,7 +76,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
 
     /** Returns whether the watchdog of an earlier process has stopped every VM, without a reboot. */
     static boolean wasFenced(HostSpec spec, HostFiles files, UUID bootId) {
-        long deadlineNanos = endsOnlyProcesses(spec, files) ? ResumeNotes.deadlineNanos(files, bootId) : 0;
+        long deadlineNanos = endsOnlyProcesses(spec) ? ResumeNotes.deadlineNanos(files, bootId) : 0;
         return deadlineNanos != 0
                 && spec.clock().getAsLong() - deadlineNanos
                         > spec.watchdog().granularityNanos()
@@ -86,24 +84,22 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
                 && !spec.watchdog().hasSurvivors();
     }
 
-    private static boolean endsOnlyProcesses(HostSpec spec, HostFiles files) {
-        return endsEveryVm(spec, files) && !spec.watchdog().resetsMachine();
+    private static boolean endsOnlyProcesses(HostSpec spec) {
+        return endsEveryVm(spec) && !spec.watchdog().resetsMachine();
     }
 
-    private static boolean takeUp(HostSpec spec, HostFiles files, LifeNote former) {
+    private static boolean takeUp(HostSpec spec, LifeNote former) {
         if (spec.watchdog() == null
                 || !spec.watchdog().takeUp(spec.pool().timings().watchdogTimeoutNanos())) {
             return false;
         }
-        former.endsEveryVm = endsEveryVm(spec, files);
+        former.endsEveryVm = endsEveryVm(spec);
         former.watchdogGranularityNanos = spec.watchdog().granularityNanos();
         return true;
     }
 
-    private static boolean endsEveryVm(HostSpec spec, HostFiles files) {
-        return spec.watchdog() != null
-                && spec.watchdog().guaranteesAllVms()
-                && (spec.watchdog().reachesOtherProcesses() || ChildVms.areChildren(spec.hypervisor(), files));
+    private static boolean endsEveryVm(HostSpec spec) {
+        return spec.watchdog() != null && spec.watchdog().guaranteesAllVms();
     }
 
     boolean goesOn() {

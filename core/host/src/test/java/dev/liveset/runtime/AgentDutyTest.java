@@ -134,7 +134,7 @@ class AgentDutyTest {
     private final List<Event> answers = new ArrayList<>();
     private long now = 1_000;
     private long monotonic = 1_000;
-    private final ResetGuard deadlines = new ResetGuard(watchdog, () -> now, () -> monotonic, () -> true);
+    private final ResetGuard deadlines = new ResetGuard(watchdog, () -> now, () -> monotonic);
     private final CountedVms vms = new CountedVms();
     private final Machine machine =
             new RealMachine(LivesetHost.builder().clock(() -> now).spec());

@@ -2,25 +2,24 @@ package dev.liveset.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
-import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.recovery.VmSight;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -36,38 +35,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GoodGuestTest {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
-    private final ShellVms vms = new ShellVms();
     private TestMachine machine;
     private Member.Builder builder;
     private Member member;
 
-    /** A hypervisor with only the three required methods. A VM named "daemon" leaves the process group. */
-    private static final class ShellVms implements Hypervisor {
-        final Map<VmId, Process> processes = new ConcurrentHashMap<>();
+    private static final class FailingVms extends ForwardingHypervisor {
         volatile IOException failure;
 
+        FailingVms(Hypervisor wrapped) {
+            super(wrapped);
+        }
+
         @Override
-        public Set<VmId> running() throws IOException {
+        public Collection<VmSight> look() throws Exception {
             IOException thrown = failure;
             if (thrown != null) {
                 throw thrown;
             }
-            return Set.copyOf(processes.keySet());
-        }
-
-        @Override
-        public void start(VmRecord vm, Permit permit) throws IOException {
-            String launcher = vm.name().equals("daemon") ? "setsid" : "env";
-            Process process = new ProcessBuilder(
-                            launcher, "sh", "-c", "echo; read x", vm.vm().uuid().toString())
-                    .start();
-            processes.put(vm.vm(), process);
-            assertEquals('\n', process.getInputStream().read());
-        }
-
-        @Override
-        public void stop(VmId vm, Permit permit) {
-            processes.remove(vm).destroyForcibly();
+            return super.look();
         }
     }
 
@@ -85,9 +70,6 @@ class GoodGuestTest {
 
     @AfterEach
     void close() {
-        vms.processes
-                .keySet()
-                .forEach(vm -> member.operations().stop(vm.uuid()).done().join());
         member.close();
     }
 
@@ -135,6 +117,7 @@ class GoodGuestTest {
     @Test
     @Tag("slow")
     void shouldReportTheHypervisorsExceptionWithItsCauseUntilItWorks() {
+        FailingVms vms = new FailingVms(machine);
         vms.failure = new IOException("no connection", new IOException("vmm.sock: permission denied"));
         member = builder.vms(vms, 4096).start();
         awaitProblem("no connection, caused by java.io.IOException: vmm.sock: permission denied");
@@ -182,33 +165,30 @@ class GoodGuestTest {
     }
 
     @Test
-    void shouldRefuseAnUnstatedAssumptionOfNewCode() {
+    void shouldRefuseAKeeperUnlessTheVmsAreChildren() {
         machine.killsOnlyItsGroup = true;
-        member = builder.customize(LivesetHost.Builder::assumeNothing).start();
+        member = builder.start();
 
-        awaitProblem("Override Hypervisor.runsVmsAsChildren");
+        Throwable refusal = assertThrows(CompletionException.class, member.joined()::join);
+
+        assertTrue(refusal.getMessage().contains("let Hypervisor.runsVmsAsChildren return true"), refusal::toString);
         assertFalse(machine.armed);
     }
 
     @Test
-    @Tag("slow")
-    void shouldCountAsUnarmedOnceAVmHasLeftTheWatchdogsReach() {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/setsid")), "setsid is not installed");
+    void shouldArmAKeeperForVmsThatAreChildren() {
         machine.killsOnlyItsGroup = true;
-        member = builder.vms(vms, 4096).join().join();
-        awaitWarning("does not state whether the VMs are child processes");
-        run("child");
+        Hypervisor children = new ForwardingHypervisor(machine) {
+            @Override
+            public boolean runsVmsAsChildren() {
+                return true;
+            }
+        };
+
+        member = builder.vms(children, 4096).join().join();
+        member.operations().enableHa(true).join().orThrow();
+
+        await(() -> member.protectedIncarnation().isPresent());
         assertTrue(machine.armed);
-
-        run("daemon");
-
-        awaitWarning("counts as unarmed");
-        await(() -> !machine.armed);
-        assertEquals(2, vms.processes.size());
-
-        close();
-        warnings.clear();
-        member = builder.join().join();
-        awaitWarning("counts as unarmed");
     }
 }

@@ -49,6 +49,11 @@ final class ProcessHypervisor implements Hypervisor {
         }
     }
 
+    @Override
+    public boolean runsVmsAsChildren() {
+        return true;
+    }
+
     private Map<VmId, ProcessHandle> processes() {
         Map<VmId, ProcessHandle> vms = new HashMap<>();
         ProcessHandle.allProcesses().forEach(process -> {

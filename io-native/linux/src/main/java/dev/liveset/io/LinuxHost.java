@@ -79,9 +79,6 @@ public final class LinuxHost {
      *       {@link JavaInstallation}.
      * </ul>
      *
-     * <p>If you replace the watchdog with a {@link KeeperWatchdog}, the member starts only if its hypervisor overrides
-     * {@link dev.liveset.recovery.Hypervisor#runsVmsAsChildren}.
-     *
      * @throws LivesetException if this system is not supported
      */
     public Member.Builder member() {
@@ -96,7 +93,7 @@ public final class LinuxHost {
                 .problems(JavaInstallation::problems)
                 .statefiles(place -> openStatefile(Path.of(place)))
                 .watchdog(() -> HardwareWatchdog.of(watchdog.provenBy(drillRecord())))
-                .customize(host -> host.clock(clock).assumeNothing())
+                .customize(host -> host.clock(clock))
                 .customize(host ->
                         avoidPauses(host, refusal -> refusal.filter(warned::add).ifPresent(warnings)));
     }

@@ -5,25 +5,20 @@ import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.io.ReservationReport.Status;
+import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.VmDefinition;
-import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
-import dev.liveset.recovery.VmStop;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -50,8 +45,7 @@ import org.jspecify.annotations.NullMarked;
  * migration completes before any {@code look} has seen it, the VM cannot write to its disks.
  */
 @NullMarked
-public final class ReservingHypervisor implements Hypervisor {
-    private final Hypervisor hypervisor;
+public final class ReservingHypervisor extends ForwardingHypervisor {
     private final List<HostConfig> hosts;
     private final HostId self;
     private final long key;
@@ -75,7 +69,7 @@ public final class ReservingHypervisor implements Hypervisor {
             HostId self,
             Function<VmId, List<DiskReservation>> disks,
             Consumer<ReservationReport> news) {
-        this.hypervisor = hypervisor;
+        super(hypervisor);
         this.hosts = pool.hosts();
         this.self = self;
         this.key = DiskReservation.keyOf(self);
@@ -84,13 +78,8 @@ public final class ReservingHypervisor implements Hypervisor {
     }
 
     @Override
-    public Set<VmId> running() throws Exception {
-        return hypervisor.running();
-    }
-
-    @Override
     public Collection<VmSight> look() throws Exception {
-        Collection<VmSight> sights = hypervisor.look();
+        Collection<VmSight> sights = super.look();
         Set<VmId> now = new HashSet<>();
         for (VmSight sight : sights) {
             if (sight.state() == VmState.ARRIVING && now.add(sight.vm()) && !arriving.contains(sight.vm())) {
@@ -111,7 +100,7 @@ public final class ReservingHypervisor implements Hypervisor {
             }
             reportFailure(vm.vm(), e);
         }
-        hypervisor.start(vm, permit);
+        super.start(vm, permit);
     }
 
     /**
@@ -120,7 +109,7 @@ public final class ReservingHypervisor implements Hypervisor {
      */
     private boolean mayRun(VmId vm) throws InterruptedException {
         try {
-            return hypervisor.running().contains(vm);
+            return running().contains(vm);
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -154,67 +143,8 @@ public final class ReservingHypervisor implements Hypervisor {
     }
 
     @Override
-    public void stop(VmId vm, Permit permit) throws Exception {
-        hypervisor.stop(vm, permit);
+    protected void afterStop(VmId vm) {
         forEach(vm, disk -> reportUnlessConflict(disk.unregister(key)));
-    }
-
-    @Override
-    public void stop(VmStop order) throws Exception {
-        hypervisor.stop(order);
-        forEach(order.vm(), disk -> reportUnlessConflict(disk.unregister(key)));
-    }
-
-    @Override
-    public boolean statesWhereVmsRun() {
-        return hypervisor.statesWhereVmsRun();
-    }
-
-    @Override
-    public boolean runsVmsAsChildren() {
-        return hypervisor.runsVmsAsChildren();
-    }
-
-    @Override
-    public boolean shutDown(VmStop order, Duration timeout) throws Exception {
-        boolean isClean = hypervisor.shutDown(order, timeout);
-        forEach(order.vm(), disk -> reportUnlessConflict(disk.unregister(key)));
-        return isClean;
-    }
-
-    @Override
-    public Optional<VmDefinition> inspect(VmRecord vm) throws Exception {
-        return hypervisor.inspect(vm);
-    }
-
-    @Override
-    public Optional<VmMobility> inspectMove(VmRecord vm) throws Exception {
-        return hypervisor.inspectMove(vm);
-    }
-
-    @Override
-    public Optional<Duration> sinceBoot(VmId vm) throws Exception {
-        return hypervisor.sinceBoot(vm);
-    }
-
-    @Override
-    public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
-        hypervisor.attach(poolVms);
-    }
-
-    @Override
-    public void resume(VmId vm) throws Exception {
-        hypervisor.resume(vm);
-    }
-
-    @Override
-    public void checkDisks(VmRecord vm) throws Exception {
-        hypervisor.checkDisks(vm);
-    }
-
-    @Override
-    public boolean movesRunningVms() {
-        return hypervisor.movesRunningVms();
     }
 
     @Override
@@ -222,7 +152,7 @@ public final class ReservingHypervisor implements Hypervisor {
         VmId vm = order.vm().vm();
         try {
             disks.apply(vm).forEach(this::open);
-            hypervisor.move(order);
+            super.move(order);
         } catch (Exception e) {
             forEach(vm, this::takeOver);
             throw e;

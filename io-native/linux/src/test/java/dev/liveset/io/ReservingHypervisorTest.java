@@ -19,7 +19,6 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -159,15 +158,6 @@ class ReservingHypervisorTest {
     private ReservingHypervisor on(int host, Hypervisor vms, Function<VmId, List<DiskReservation>> disks) {
         return new ReservingHypervisor(
                 vms, POOL, IDS.get(host), disks, report -> told.add(report.status() + " " + report.evidence()));
-    }
-
-    /** What has a default in the port would otherwise be answered by that, and not by the embedder's hypervisor. */
-    @Test
-    void shouldPassOnEveryCall() throws Exception {
-        for (Method call : Hypervisor.class.getMethods()) {
-            Method own = ReservingHypervisor.class.getMethod(call.getName(), call.getParameterTypes());
-            assertEquals(ReservingHypervisor.class, own.getDeclaringClass(), call.toString());
-        }
     }
 
     @Test

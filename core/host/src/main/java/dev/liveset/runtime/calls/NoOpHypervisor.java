@@ -32,9 +32,4 @@ public final class NoOpHypervisor implements Hypervisor {
     public void stop(VmId vm, Permit permit) {
         throw new UnsupportedOperationException("this host stops no VMs");
     }
-
-    @Override
-    public boolean runsVmsAsChildren() {
-        return false;
-    }
 }

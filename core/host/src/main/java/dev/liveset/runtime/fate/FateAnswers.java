@@ -11,13 +11,9 @@ import java.util.function.LongSupplier;
 
 /** Answers from the agent's latest {@link Fates}, on any thread and without waiting for the agent. */
 public final class FateAnswers {
-    private static final String ASSUMPTION =
-            " This assumes that its VMs were child processes, which its software watchdog kills; the hypervisor adapter does not confirm that.";
-
     private final PoolConfig pool;
     private final LongSupplier clock;
     private final BooleanSupplier hasEnded;
-    private volatile BooleanSupplier assumesChildVms = () -> false;
     private volatile Fates fates = Fates.NONE;
     private volatile long validUntilNanos;
 
@@ -25,11 +21,6 @@ public final class FateAnswers {
         this.pool = pool;
         this.clock = clock;
         this.hasEnded = hasEnded;
-    }
-
-    /** The hosts of a pool run the same application, so an assumption of this host is named for all of them. */
-    public void qualifyWhen(BooleanSupplier isAssumed) {
-        assumesChildVms = isAssumed;
     }
 
     /** Called on the agent's thread after each step. */
@@ -89,9 +80,7 @@ public final class FateAnswers {
     }
 
     private Fate describe(UUID host, Fates.Finding finding) {
-        boolean isInferred = finding.reason() == Fates.Reason.WATCHDOG || finding.reason() == Fates.Reason.REBOOTED;
-        String caveat = isInferred && assumesChildVms.getAsBoolean() ? ASSUMPTION : "";
-        return new Fate(host, finding.incarnation(), kind(finding.reason()), evidence(finding, name(host)) + caveat);
+        return new Fate(host, finding.incarnation(), kind(finding.reason()), evidence(finding, name(host)));
     }
 
     private static Fate.Kind kind(Fates.Reason reason) {

@@ -3,7 +3,6 @@ package dev.liveset.runtime.watchdog;
 import dev.liveset.LivesetException;
 import dev.liveset.agent.Event;
 import dev.liveset.fencing.Watchdog;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,15 +18,10 @@ public final class ResetGuard {
 
     private long timeoutNanos;
 
-    private final BooleanSupplier vmsAreChildren;
-
     /**
      * @param port the watchdog, null for shadow mode
-     * @param vmsAreChildren whether a watchdog that kills this process and its children stops all VMs
      */
-    public ResetGuard(
-            Watchdog port, LongSupplier machineClock, LongSupplier nanoClock, BooleanSupplier vmsAreChildren) {
-        this.vmsAreChildren = vmsAreChildren;
+    public ResetGuard(Watchdog port, LongSupplier machineClock, LongSupplier nanoClock) {
         this.machineClock = machineClock;
         this.nanoClock = nanoClock;
         watchdog = port == null ? null : new DeadlineWatch(port, machineClock, nanoClock);
@@ -68,9 +62,7 @@ public final class ResetGuard {
 
     private Event.WatchdogArmed arm(DeadlineWatch armed) {
         long readBack = armed.arm(timeoutNanos);
-        boolean reachesVms =
-                armed.guaranteesAllVms() && (armed.reachesOtherProcesses() || vmsAreChildren.getAsBoolean());
-        return new Event.WatchdogArmed(readBack, armed.granularityNanos(), reachesVms, "");
+        return new Event.WatchdogArmed(readBack, armed.granularityNanos(), armed.guaranteesAllVms(), "");
     }
 
     public void feed(long deadlineNanos) {

@@ -64,16 +64,6 @@ class SchedulerCallsTest {
     }
 
     @Test
-    void shouldNameAnUnstatedAssumptionInTheEvidence() {
-        know(false, loss(2, 5, false));
-        String plain = answers.of(loss(2, 5, false)).evidence();
-
-        answers.qualifyWhen(() -> true);
-
-        assertTrue(answers.of(loss(2, 5, false)).evidence().startsWith(plain + " This assumes that its VMs"));
-    }
-
-    @Test
     void shouldRepeatACallUntilItReturnsAndKeepTheOrderOfOneHost() {
         List<Fate> seen = new ArrayList<>();
         SchedulerCalls calls = calls(

@@ -9,6 +9,7 @@ import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.AsyncHypervisor;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,9 +89,14 @@ public final class ApplicationHypervisor implements AsyncHypervisor {
         });
     }
 
-    private void requireStopped(VmId vm) {
-        if (machine.runs(vm) && !takenOnTrust.contains(vm)) {
-            violated("has returned from the stop of", vm);
+    private void requireStopped(VmId vm) throws Exception {
+        if (!takenOnTrust.contains(vm)) {
+            if (machine.runs(vm)) {
+                violated("has returned from the stop of", vm);
+            }
+        } else if (application.look().stream()
+                .anyMatch(sight -> sight.vm().equals(vm) && sight.state().isHere())) {
+            throw new IOException("the hypervisor has returned from the stop, but still lists the VM");
         }
     }
 
