@@ -78,8 +78,11 @@ public final class LossMeter {
             incarnation[host] = beat.incarnation;
             // Earlier packets were lost only if this host was listening when they were sent.
             missed = Math.max(1, Math.min(beat.longSequence, (nowNanos - listeningNanos) / intervalNanos));
-            taken[host] = isInherited ? -1L << MANY : -1L;
-            counted[host] = 0;
+            // A reboot repairs no card, so a few lucky packets must not clear an unfit link.
+            if (!HostSet.contains(unfit, host)) {
+                taken[host] = isInherited ? -1L << MANY : -1L;
+                counted[host] = 0;
+            }
         }
         taken[host] = missed < Long.SIZE ? taken[host] << missed | 1 : 1;
         counted[host] = (int) Math.min(Integer.SIZE, counted[host] + missed);

@@ -15,6 +15,7 @@ class LossMeterTest {
     private final LossMeter meter = new LossMeter(BEAT);
     private long now = 10_000 * MILLI;
     private long sequence;
+    private long incarnation = 7;
 
     private void comes(boolean asks) {
         comes(1, asks);
@@ -24,7 +25,7 @@ class LossMeterTest {
         HeartbeatMessage beat = new HeartbeatMessage();
         beat.hostIndex = host;
         beat.trailer = true;
-        beat.incarnation = 7;
+        beat.incarnation = incarnation;
         beat.longSequence = sequence;
         beat.wantsMore = asks;
         meter.onAccepted(now, beat);
@@ -101,6 +102,18 @@ class LossMeterTest {
         beat.longSequence = 1;
         meter.onAccepted(now, beat);
         assertFalse(meter.wantsMore(now, HOST_1));
+    }
+
+    @Test
+    void shouldKeepALinkUnfitAcrossABootUntilAThirdOfItsPacketsCome() {
+        arrive(10, 1);
+        assertEquals(HOST_1, meter.unfit());
+        incarnation++;
+        sequence = 0;
+        send(3, 0);
+        assertEquals(HOST_1, meter.unfit(), "three packets can be luck");
+        send(8, 0);
+        assertEquals(0, meter.unfit());
     }
 
     /** Hosts 1 and 2 send 40 packets, of which every {@code n}th arrives. */

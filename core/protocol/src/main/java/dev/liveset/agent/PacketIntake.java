@@ -46,6 +46,9 @@ final class PacketIntake {
     /** A peer that pauses within its budget is never quiet for this long. */
     private final long quietNanos;
 
+    /** The other members when all links to them last lost packets. Empty once one of those links has recovered. */
+    private long lossyPeers;
+
     PacketIntake(
             AgentConfig config,
             LivesetQuorum quorum,
@@ -94,12 +97,17 @@ final class PacketIntake {
 
     /**
      * Whether every link to another member loses packets. A single link does not show which end is at fault, so the links
-     * to the starting hosts that write to the statefile then count too.
+     * to former members and to the starting hosts that write to the statefile then count too.
      */
     boolean isLossyWithAll(long nowNanos) {
         long peers = otherMembers();
+        if (hasLossyCard(nowNanos)) {
+            lossyPeers = peers;
+        } else if (!losses.isLossyWithAll(nowNanos, lossyPeers, Long.MAX_VALUE)) {
+            lossyPeers = HostSet.EMPTY;
+        }
         if (HostSet.size(peers) == 1) {
-            peers |= HostSet.without(quorum.sfdomain(), self);
+            peers |= lossyPeers | HostSet.without(quorum.sfdomain(), self);
         }
         return losses.isLossyWithAll(nowNanos, peers, quietNanos);
     }
