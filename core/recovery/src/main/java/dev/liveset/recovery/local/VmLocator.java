@@ -274,7 +274,10 @@ public final class VmLocator {
             if (listed && view.listedNanos[host] - sinceNanos < 0) {
                 wake.at(view.nowNanos + LOOK_AGAIN_NANOS);
                 known = false;
-                continue;
+                // Only "nowhere" needs a listing, which a heartbeat reports. A claim shows where a VM has migrated to.
+                if (!claim.hasMigrated()) {
+                    continue;
+                }
             }
             if (!regionCache.readSince(host, sinceNanos, view, actions)) {
                 known = false;
