@@ -111,6 +111,10 @@ class PairMatrixTest {
                 // Only the link to a starting host shows which of two members has the lossy card.
                 "3/xenserver/pool/power-on:h2/lossy-card:h1/-2",
                 "3/majority/outside/reboot:h2/lossy-card:h1/-2",
+                // A host has measured its lossy card on two links, and then one of its peers leaves.
+                "3/xenserver/pool/reboot:h1/lossy-card:h2/-2",
+                // Only the statefile shows to which host another tool has migrated a VM.
+                "2/xenserver/pool/migrate-by-hand:h2/cable:h2/-1",
                 // A host that has resumed loses the storage before its section says that it has joined.
                 "2/xenserver/outside/resume:h2/storage-path:h2/+0.7",
                 "2/xenserver/outside/resume:h2/storage-path:h2/+1",
@@ -221,6 +225,12 @@ class PairMatrixTest {
             strings = {
                 // The storage fails when a host has been added, and before it has started.
                 "3/xenserver/outside/add-host:h2/late-outage/+4",
+                // A lossy card costs the healthy one of two hosts, which has just received a VM from another tool.
+                "2/majority/pool/migrate-by-hand:h2/lossy-card:h1/+2.1",
+                // The same host boots, and its first packets happen to arrive. It must not join and be reset again.
+                "2/xenserver/pool/migrate-by-hand:h2/lossy-card:h1/+0.33",
+                // The host with the lossy card is reset after the healthy one.
+                "3/xenserver/pool/reboot:h1/lossy-card:h2/+24",
                 // One of only two hosts is reset while HA is being turned off.
                 "2/majority/pool/ha-off/lossy-card:h2/-14",
                 // A host loses its power as soon as it has recorded that it disarms for a suspension.

@@ -10,7 +10,7 @@ public enum Circumstance {
     FAULTY_MEMBER,
     /** A host was suspended. */
     SUSPENDED,
-    /** A host died less than a second after a VM had migrated to it. */
+    /** Each VM that is down had migrated to a host less than a second before that host died. */
     DIED_AT_ARRIVAL,
     /** A host was added, joined, left or started its agent during the fault, or less than half a timeout before it. */
     COMING_OR_GOING;

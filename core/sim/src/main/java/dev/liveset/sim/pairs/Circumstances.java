@@ -1,10 +1,12 @@
 package dev.liveset.sim.pairs;
 
 import dev.liveset.HostSet;
+import dev.liveset.VmId;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -17,8 +19,10 @@ final class Circumstances {
     private long changedNanos;
     private long faultNanos = Long.MAX_VALUE;
     private boolean wasSuspended;
-    private final Map<Integer, Long> arrivedNanos = new HashMap<>();
-    private boolean hasDiedAtArrival;
+    private final Map<VmId, Arrival> arrivals = new HashMap<>();
+    private final Set<VmId> diedAtArrival = new HashSet<>();
+
+    private record Arrival(int host, long nanos) {}
 
     Circumstances(SimPool pool) {
         this.pool = pool;
@@ -28,13 +32,21 @@ final class Circumstances {
         faultNanos = pool.queue().now();
     }
 
-    void onArrival(int host) {
-        arrivedNanos.put(host, pool.queue().now());
+    void onArrival(VmId vm, int host) {
+        arrivals.put(vm, new Arrival(host, pool.queue().now()));
+        diedAtArrival.remove(vm);
+    }
+
+    boolean hasDiedAtArrival(VmId vm) {
+        return diedAtArrival.contains(vm);
     }
 
     void onDeath(SimHost host, Wishes wishes) {
-        Long arrived = arrivedNanos.get(host.index());
-        hasDiedAtArrival |= arrived != null && pool.queue().now() - arrived < Pace.SECOND;
+        arrivals.forEach((vm, arrival) -> {
+            if (arrival.host == host.index() && pool.queue().now() - arrival.nanos < Pace.SECOND) {
+                diedAtArrival.add(vm);
+            }
+        });
         // A suspension can take effect between two looks.
         wasSuspended |= wishes.is(host, Wishes.Absence.SUSPENDED);
     }
@@ -69,7 +81,7 @@ final class Circumstances {
             case TWO_MEMBERS -> HostSet.size(members) == 2;
             case FAULTY_MEMBER -> fault.host() == Half.POOL || HostSet.contains(members, fault.host());
             case SUSPENDED -> wasSuspended;
-            case DIED_AT_ARRIVAL -> hasDiedAtArrival;
+            case DIED_AT_ARRIVAL -> !diedAtArrival.isEmpty();
             case COMING_OR_GOING ->
                 faultNanos - changedNanos < pool.config().timings().statefileTimeoutNanos() / 2;
         };

@@ -35,6 +35,9 @@ final class Judge extends Checker {
     private final Map<Harm, Set<Circumstance>> atHarm = new EnumMap<>(Harm.class);
 
     private Half fault = new Half(Fault.NOTHING, Half.POOL);
+    /** The host that the pool takes for the faulty one. That can be the healthy end of a lossy link. */
+    private int blamed = Half.POOL;
+
     private Fault.Cost cost = Fault.Cost.NOTHING;
     private boolean faultLasts;
     /** How often the host with the fault has been reset. */
@@ -51,6 +54,7 @@ final class Judge extends Checker {
 
     void onFault(Half begun, Fault.Cost mayCost) {
         fault = begun;
+        blamed = begun.host();
         cost = mayCost;
         faultLasts = true;
         circumstances.onFault();
@@ -66,7 +70,7 @@ final class Judge extends Checker {
     }
 
     private boolean suffers(SimHost host, Fault.Cost loss) {
-        return cost == loss && (fault.host() == Half.POOL || fault.host() == host.index());
+        return cost == loss && (blamed == Half.POOL || blamed == host.index());
     }
 
     /** Whether the host should be in the pool now. */
@@ -100,8 +104,9 @@ final class Judge extends Checker {
         homes.values().removeIf(host::equals);
         circumstances.onDeath(host, wishes);
         wishes.set(host, Absence.SUSPENDED, false);
-        if (suffers(host, Fault.Cost.HOST)) {
+        if (cost == Fault.Cost.HOST && (fault.host() == Half.POOL || fault.host() == host.index())) {
             ownResets++;
+            blamed = fault.host();
         } else if (wishes.hasPower(host)) {
             resets.add(host.index());
             report(Harm.RESET, host.name() + " was reset (" + cause + ")");
@@ -111,12 +116,15 @@ final class Judge extends Checker {
         }
     }
 
-    /** A pool that takes the wrong card for the bad one must go on with the other host, and may not lose both. */
+    /**
+     * A pool that takes the wrong card for the bad one must go on with the other host, until that is reset for its own
+     * fault. It may not take the wrong card after the right one.
+     */
     private void blame(SimHost host) {
         if (ownResets > 0 && !resets.contains(fault.host())) {
             resets.add(fault.host());
         }
-        fault = new Half(fault.what(), host.index());
+        blamed = host.index();
     }
 
     @Override
@@ -130,7 +138,7 @@ final class Judge extends Checker {
     @Override
     public void onVmMoved(VmInstance instance) {
         homes.put(instance.vm(), pool.host(instance.host()));
-        circumstances.onArrival(instance.host());
+        circumstances.onArrival(instance.vm(), instance.host());
     }
 
     private void onVmEnded(VmId vm) {
@@ -163,6 +171,9 @@ final class Judge extends Checker {
             longestDownNanos = Math.max(longestDownNanos, down);
             if (down > limitNanos) {
                 report(Harm.VM_DOWN, name(vm) + " is still down after " + limitNanos / Pace.SECOND + " s");
+                if (!circumstances.hasDiedAtArrival(vm)) {
+                    atHarm.get(Harm.VM_DOWN).remove(Circumstance.DIED_AT_ARRIVAL);
+                }
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.liveset.recovery.VmSetting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,9 @@ public final class CommandLedger {
     private final SimPool pool;
     private final Map<String, List<Change>> settings = new LinkedHashMap<>();
     private final List<Entry> unanswered = new ArrayList<>();
+    /** The VMs that the hypervisor of a removed host has started at its boot. */
+    private final Set<VmId> runOutside = new HashSet<>();
+
     private int given;
 
     CommandLedger(SimPool pool) {
@@ -118,12 +122,23 @@ public final class CommandLedger {
         }
     }
 
-    /** A restore can remove a host without proof that it is off, and its VMs with it. */
+    /**
+     * A restore can remove a host without proof that it is off, and its VMs with it. So can an operator, if that host then
+     * boots and its hypervisor starts the VM.
+     */
     private boolean isOnRemovedHost(VmRecord vm) {
-        return pool.statefileSwap().wasRestored()
-                && (vm.assignment() == null
-                        || HostSet.contains(
-                                pool.editions().removed(), vm.assignment().host()));
+        for (SimHost host : pool.hosts()) {
+            if (HostSet.contains(pool.editions().removed(), host.index())
+                    && host.hypervisor().startedByItself(vm.vm())) {
+                runOutside.add(vm.vm());
+            }
+        }
+        return runOutside.contains(vm.vm())
+                || pool.statefileSwap().wasRestored()
+                        && (vm.assignment() == null
+                                || HostSet.contains(
+                                        pool.editions().removed(),
+                                        vm.assignment().host()));
     }
 
     private void noteShutdown(Entry entry, PoolCommand.ShutdownVm shutdown) {

@@ -33,7 +33,7 @@ public enum Intervention {
     SETS_A_CLOCK,
     /** The status still says that the pool has lost a restored statefile, so the operator gives {@code ha disk}. */
     REPLACES_A_RESTORED_STATEFILE,
-    /** Enters a replacement disk in the pool files if no host is online, or the old disk was put out of reach. */
+    /** Enters a new disk in the pool files if no host is online, the old disk is out of reach, or a host asks for it. */
     NAMES_THE_NEW_DISK,
     /** Corrects the pool state INVALID. */
     RESETS_THE_POOL_STATE,
