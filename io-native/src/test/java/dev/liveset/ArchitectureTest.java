@@ -43,6 +43,7 @@ class ArchitectureTest {
             BASE + ".ShellWords",
             BASE + ".Words",
             BASE + ".runtime.files.AtomicFiles",
+            BASE + ".runtime.files.PrivateFiles",
             BASE + ".runtime.support.DaemonThreads");
 
     /** Released classes that cannot move, and so may use the packages below their own. */
@@ -125,6 +126,7 @@ class ArchitectureTest {
                     "replay",
                     Set.of(
                             "",
+                            "runtime.files",
                             "heartbeat",
                             "statefile",
                             "failover",
@@ -178,7 +180,7 @@ class ArchitectureTest {
                             "runtime.verdicts",
                             "runtime.changes")),
             Map.entry("member.lifecycle", and(A_HOST, "recovery.moves", "recovery.drain")),
-            Map.entry("member.control", Set.of("", "runtime.support")),
+            Map.entry("member.control", Set.of("runtime.files", "", "runtime.support")),
             Map.entry("member.support", and(A_HOST, "runtime.files", "runtime.support")),
             Map.entry(
                     "member.supervisor",

@@ -3,6 +3,7 @@ package dev.liveset.io;
 import com.sun.jna.Platform;
 import dev.liveset.member.Problem;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.NetworkInterface;
@@ -111,7 +112,7 @@ public final class JavaInstallation {
             }
             byte[] library = packed.readAllBytes();
             if (!Files.exists(copy) || !Arrays.equals(library, Files.readAllBytes(copy))) {
-                Files.createDirectories(directory);
+                PrivateFiles.createDirectories(directory);
                 AtomicFiles.publish(copy, library, "rw-------");
             }
             System.setProperty(JNA_PATH, copy.getParent().toString());

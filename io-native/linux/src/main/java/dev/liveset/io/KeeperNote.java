@@ -1,6 +1,7 @@
 package dev.liveset.io;
 
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ record KeeperNote(long pid, long startTicks, List<ProcessGroup> groups) {
     void write(Path file) throws IOException {
         StringBuilder line = new StringBuilder(pid + " " + startTicks);
         groups.forEach(group -> line.append(' ').append(group.id()));
-        Files.createDirectories(file.toAbsolutePath().getParent());
+        PrivateFiles.createDirectories(file.toAbsolutePath().getParent());
         AtomicFiles.replaceVolatile(file, line + "\n");
     }
 

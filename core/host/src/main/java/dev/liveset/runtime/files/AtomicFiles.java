@@ -10,14 +10,14 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
-/** Replaces files so that a reader sees either the old or the new content. */
+/** Replaces files so that a reader sees either the old or the new content. The new file is private by default. */
 public final class AtomicFiles {
     private AtomicFiles() {}
 
     /** Replaces a local file that has a single writer. The new content survives a reset that follows at once. */
     public static void replace(Path file, byte[] content) throws IOException {
         Path draft = draftOf(file);
-        try (FileChannel channel = FileChannel.open(
+        try (FileChannel channel = PrivateFiles.open(
                 draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
                 channel.write(bytes);
@@ -30,7 +30,7 @@ public final class AtomicFiles {
 
     /** Like {@link #replace(Path, byte[])}, for content that a reset makes worthless. Does not wait for the disk. */
     public static void replaceVolatile(Path file, String text) throws IOException {
-        Files.move(Files.writeString(draftOf(file), text), file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(PrivateFiles.write(draftOf(file), text), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.state;
 
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /**
  * The file that holds the resume record, normally on a memory file system. It is never synced, because it must outlive
@@ -26,17 +25,15 @@ final class ResumeNoteFile {
     }
 
     static ResumeNoteFile open(Path path) throws IOException {
-        Files.createDirectories(path.getParent());
+        PrivateFiles.createDirectories(path.getParent());
         return new ResumeNoteFile(
                 path,
-                FileChannel.open(
+                PrivateFiles.open(
                         path,
-                        Set.of(
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE,
-                                LinkOption.NOFOLLOW_LINKS),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS));
     }
 
     /** Returns the record that an earlier process wrote, or null if there is none. */

@@ -5,6 +5,7 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -41,14 +42,14 @@ public final class StateDirectory implements HostFiles {
     /** Locks the directory for one agent. Throws {@link LivesetException} if it is in use or not writable. */
     public static StateDirectory open(Path directory) {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             Path real = directory.toRealPath();
             if (!TAKEN.add(real)) {
                 throw inUse(directory);
             }
             FileChannel lockFile = null;
             try {
-                lockFile = FileChannel.open(
+                lockFile = PrivateFiles.open(
                         directory.resolve("agent.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 if (lockFile.tryLock() == null) {
                     throw inUse(directory);

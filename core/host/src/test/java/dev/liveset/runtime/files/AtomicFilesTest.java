@@ -50,6 +50,23 @@ class AtomicFilesTest {
         assertEquals(List.of("key"), List.of(directory.toFile().list()));
     }
 
+    @Test
+    void shouldCreateOnlyPrivateFilesAndLeaveExistingOnesTheirMode() throws IOException {
+        Path inner = PrivateFiles.createDirectories(directory.resolve("outer/inner"));
+        assertEquals("rwx------", mode(inner));
+        assertEquals("rwx------", mode(inner.getParent()));
+        AtomicFiles.replace(inner.resolve("durable"), new byte[1]);
+        AtomicFiles.replaceVolatile(inner.resolve("volatile"), "x");
+        Path log = PrivateFiles.touch(inner.resolve("log"));
+        for (String name : List.of("durable", "volatile", "log")) {
+            assertEquals("rw-------", mode(inner.resolve(name)), name);
+        }
+        Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rw-r-----"));
+        PrivateFiles.touch(PrivateFiles.write(log, "kept"));
+        assertEquals("kept", Files.readString(log));
+        assertEquals("rw-r-----", mode(log));
+    }
+
     private static String mode(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }

@@ -2,6 +2,7 @@ package dev.liveset.member.control;
 
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
+import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -89,7 +90,7 @@ public final class SocketServer implements AutoCloseable {
             if (socket.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
                 throw new IllegalArgumentException("its path is longer than " + MAX_PATH_BYTES + " bytes");
             }
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             if (SocketClient.isAnswered(directory)) {
                 throw new LivesetException(
                         LivesetException.Code.INVALID_CONFIG,
@@ -109,7 +110,7 @@ public final class SocketServer implements AutoCloseable {
     /** Binds in a private directory first, so that no other user can connect before the socket has its permissions. */
     private static ServerSocketChannel bind(Path socket) throws IOException {
         Path own = socket.resolveSibling("c");
-        Files.createDirectories(own);
+        PrivateFiles.createDirectories(own);
         Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwx------"));
         Path draft = own.resolve("s");
         Files.deleteIfExists(draft);

@@ -2,6 +2,7 @@ package dev.liveset.member.support;
 
 import dev.liveset.runtime.StateFiles;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ public final class LocalFiles implements StateFiles {
 
     @Override
     public void replace(String name, byte[] content) throws IOException {
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         AtomicFiles.replace(directory.resolve(name), content);
     }
 

@@ -10,6 +10,7 @@ import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.StateFiles;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,7 +83,7 @@ public final class RealWorld implements MemberWorld {
         if (isDevice || Files.exists(file, LinkOption.NOFOLLOW_LINKS) || !Files.isDirectory(file.getParent())) {
             return false;
         }
-        Path draft = Files.createFile(file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID()));
+        Path draft = PrivateFiles.touch(file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID()));
         try {
             lengthen(draft, bytes);
             try (StatefileVdi disk = FileStatefileVdi.open(draft)) {

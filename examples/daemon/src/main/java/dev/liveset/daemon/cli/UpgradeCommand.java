@@ -2,6 +2,7 @@ package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.support.OwnProcess;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         if (!lines.isEmpty() && lines.get(0).equals(what)) {
             return lines.subList(1, lines.size());
         }
-        Files.writeString(note, what + "\n");
+        PrivateFiles.write(note, what + "\n");
         return List.of();
     }
 }

@@ -2,6 +2,7 @@ package dev.liveset.daemon.commands;
 
 import dev.liveset.IoReason;
 import dev.liveset.member.Member;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ public record ReturnAtBoot(Path stateDirectory) {
 
     public void write() throws IOException {
         try {
-            Files.write(file(), new byte[0]);
+            PrivateFiles.touch(file());
         } catch (IOException e) {
             throw new IOException(file() + " cannot be written: " + IoReason.of(e) + ".", e);
         }

@@ -3,6 +3,7 @@ package dev.liveset.daemon.config;
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,7 +88,7 @@ public final class HostNames {
         StringBuilder text = new StringBuilder();
         known.forEach((name, address) -> text.append(name + " " + address + "\n"));
         try {
-            Files.createDirectories(stateDirectory);
+            PrivateFiles.createDirectories(stateDirectory);
             AtomicFiles.replace(stateDirectory.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             // The agent reports a state directory that cannot be written.

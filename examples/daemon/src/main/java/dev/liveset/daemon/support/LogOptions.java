@@ -1,5 +1,8 @@
 package dev.liveset.daemon.support;
 
+import dev.liveset.runtime.files.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,14 @@ public final class LogOptions {
 
     /** Takes effect only before the first line is logged. */
     public void apply() {
+        try {
+            if (file != null && !Files.exists(file)) {
+                PrivateFiles.createDirectories(file.toAbsolutePath().getParent());
+                PrivateFiles.touch(file);
+            }
+        } catch (IOException e) {
+            // Logback reports a file that it cannot write, and the command runs without it.
+        }
         System.setProperty("liveset.log.console", verbose ? "INFO" : "OFF");
         System.setProperty("liveset.log.level", file == null ? "OFF" : "DEBUG");
         System.setProperty("liveset.log.file", file == null ? "/dev/null" : file.toString());

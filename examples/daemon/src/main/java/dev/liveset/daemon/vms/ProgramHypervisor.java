@@ -10,6 +10,7 @@ import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -66,7 +67,7 @@ final class ProgramHypervisor implements Hypervisor {
             throw invalid("The program for VMs " + program + " cannot be run; give the path of an executable file.");
         }
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
         } catch (IOException e) {
             throw unusable(directory, e);
         }
@@ -79,7 +80,7 @@ final class ProgramHypervisor implements Hypervisor {
 
     private FileChannel lock() throws IOException {
         FileChannel file =
-                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                PrivateFiles.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         boolean free;
         try {
             free = file.tryLock() != null;

@@ -8,8 +8,8 @@ import dev.liveset.io.FenceAgents;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.Monitoring;
 import dev.liveset.runtime.VmDeadlines;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
@@ -74,7 +74,7 @@ public record VmBackend(
                     program, host, runDirectory, PROGRAM_START.toNanos(), new VmLauncher(resetsMachine));
         }
         Path disks = shellDisks.get();
-        Files.createDirectories(disks);
+        PrivateFiles.createDirectories(disks);
         return new ShellHypervisor(host, disks);
     }
 

@@ -1,6 +1,7 @@
 package dev.liveset.daemon.vms;
 
 import dev.liveset.daemon.support.Programs;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ final class VmLauncher {
         ProcessBuilder builder = Programs.builder(command)
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
-                .redirectOutput(logFile.toFile());
+                .redirectOutput(PrivateFiles.touch(logFile).toFile());
         builder.environment().put(variable, value.toString());
         return builder.start();
     }

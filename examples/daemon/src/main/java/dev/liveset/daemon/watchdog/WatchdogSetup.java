@@ -15,6 +15,7 @@ import dev.liveset.io.WatchdogFinding;
 import dev.liveset.member.Member;
 import dev.liveset.member.Problem;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,8 +135,8 @@ public final class WatchdogSetup {
     private UUID boot(boolean isNew) throws IOException {
         Path file = resumeDirectory.resolve("boot");
         if (isNew || !Files.exists(file)) {
-            Files.createDirectories(resumeDirectory);
-            Files.writeString(file, UUID.randomUUID().toString());
+            PrivateFiles.createDirectories(resumeDirectory);
+            PrivateFiles.write(file, UUID.randomUUID().toString());
             isBootSettled = true;
         }
         return UUID.fromString(Files.readString(file).strip());

@@ -2,6 +2,7 @@ package dev.liveset.tools.campaign;
 
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,7 +39,7 @@ public final class CampaignFile implements AutoCloseable {
      */
     public static CampaignFile open(Path path, String settings, String simulator) {
         try {
-            FileChannel channel = FileChannel.open(
+            FileChannel channel = PrivateFiles.open(
                     path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             CampaignFile file = new CampaignFile(path, channel);
             try {

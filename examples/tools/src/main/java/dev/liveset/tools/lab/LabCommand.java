@@ -5,6 +5,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.LogOptions;
+import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.tools.timeline.Incident;
 import dev.liveset.tools.timeline.IncidentPage;
 import java.io.IOException;
@@ -162,7 +163,7 @@ public final class LabCommand implements Callable<Integer> {
                     .end(allHeld ? "All checks passed." : "A check failed; the lab's output shows which one.");
             html = IncidentPage.html("Lab of " + hosts + " hosts", List.of(incident));
         }
-        Files.writeString(timeline, html);
+        PrivateFiles.write(timeline, html);
     }
 
     private void run(Lab lab, LabReport report) throws IOException {

@@ -1,8 +1,8 @@
 package dev.liveset.tools.timeline;
 
 import dev.liveset.codec.TextFile;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -33,7 +33,7 @@ public final class TimelineCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         List<String> lines = TextFile.read(log, MOST_BYTES, MOST_LINE_BYTES).lines();
         Incident incident = HostLogParser.read(log.getFileName().toString(), lines);
-        Files.writeString(
+        PrivateFiles.write(
                 page, IncidentPage.html("Timeline of " + incident.hosts().size() + " hosts", List.of(incident)));
         return 0;
     }

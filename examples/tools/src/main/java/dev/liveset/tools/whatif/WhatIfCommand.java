@@ -8,9 +8,9 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.targets.Coverage;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -256,12 +256,12 @@ public final class WhatIfCommand implements Callable<Integer> {
                 out.print(text);
                 out.flush();
             } else {
-                Files.writeString(json, text);
+                PrivateFiles.write(json, text);
             }
         }
         if (picture != null) {
             progress.begin("Drawing");
-            Files.writeString(picture, new PoolDiagram(pool, promise, planner).html());
+            PrivateFiles.write(picture, new PoolDiagram(pool, promise, planner).html());
             progress.end();
         }
     }

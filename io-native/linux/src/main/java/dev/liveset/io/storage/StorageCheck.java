@@ -7,6 +7,7 @@ import dev.liveset.TimeHistogram;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.codec.StatefileWriters;
+import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -145,7 +146,7 @@ public final class StorageCheck {
     private List<String> prepare(boolean overwrite) throws IOException {
         boolean isFile = isMissing() || path != null && Files.isRegularFile(path);
         if (isFile) {
-            try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            try (FileChannel file = PrivateFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (file.size() == 0) {
                     file.write(ByteBuffer.allocate(CheckBlock.BYTES), BYTES);
                     return List.of();

@@ -17,6 +17,7 @@ import dev.liveset.fencing.Watchdog;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ public final class ClusterStack {
             new StackDaemon(conf, runDirectory, host, watchdog, health.programs(conf.health())).run();
         } catch (IOException | RuntimeException e) {
             XhadFailure failure = XhadFailure.of(e);
-            Files.writeString(runDirectory.resolve("failure"), failure.text() + "\n"); // For ha_start_daemon.
+            PrivateFiles.write(runDirectory.resolve("failure"), failure.text() + "\n"); // For ha_start_daemon.
             throw failure;
         }
     }
