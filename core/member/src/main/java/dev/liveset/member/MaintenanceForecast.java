@@ -107,6 +107,8 @@ final class MaintenanceForecast {
                             ? Optional.of(targets())
                             : Optional.empty(),
                     table.poolAttributes(),
+                    PlacementRules.missing(
+                            picture.pool().countedHosts(), picture.status().liveset(), picture.intent()),
                     anyway);
             HostDrain.Outcome outcome = check.answer(planner);
             MaintenancePlan plan = describe(host, check.drain(), outcome, turn == 0);
@@ -155,7 +157,7 @@ final class MaintenanceForecast {
         return HostSet.contains(takenOut, host) && picture.intent().isInMaintenance(host);
     }
 
-    private Targets targets() {
+    Targets targets() {
         return new Targets(
                 table.haEnabled() ? table.hostFailuresToTolerate() : 0,
                 table.haEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK),

@@ -5,15 +5,19 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Homecoming;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.settings.FirstTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -178,8 +182,30 @@ final class PlannedWork {
             }
             back.set(host.index(), now.host(host.index()).alive(true).enabled(!host.isCordoned()));
         }
-        return !(away.isEmpty() && migrating.isEmpty())
-                && new SearchingPlanner().toleratedHostFailures(back.build()) >= view.failuresToTolerate();
+        SearchingPlanner planner = new SearchingPlanner();
+        PlannerPool whole = back.build();
+        List<Homecoming.Move> returns = returnsIn(whole, planner);
+        returns.forEach(move -> back.set(move.vm(), whole.vm(move.vm()).on(move.to())));
+        return !(away.isEmpty() && migrating.isEmpty() && returns.isEmpty())
+                && planner.toleratedHostFailures(back.build()) >= view.failuresToTolerate();
+    }
+
+    /** Plans the migrations back to the hosts that are away, or have returned within the hour. */
+    private List<Homecoming.Move> returnsIn(PlannerPool pool, SearchingPlanner planner) {
+        SortedMap<Integer, Integer> homes = new TreeMap<>();
+        for (VmView vm : view.vms()) {
+            int home = Moves.home(vm.record());
+            boolean isAwaited = home >= 0
+                    && view.hostAt(home)
+                            .filter(host -> away.contains(host)
+                                    || seen.nowMillis() - seen.of(host).sinceMillis() < LONGEST_ABSENCE_MILLIS)
+                            .isPresent();
+            int host = pool.vm(vm.index()).host();
+            if (isAwaited && picture.returnsVms() && host >= 0 && host != home && !Moves.isReturnGivenUp(vm.record())) {
+                homes.put(vm.index(), home);
+            }
+        }
+        return new Homecoming(pool, homes, new MaintenanceForecast(view).targets()).plan(planner);
     }
 
     /** Returns for how long planned work explains that a VM is down for this reason. */

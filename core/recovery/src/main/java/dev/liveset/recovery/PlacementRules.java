@@ -72,6 +72,11 @@ public final class PlacementRules {
         return policy == PoolConfig.Policy.MAJORITY ? HostSet.size(hosts) / 2 : HostSet.MAX_HOSTS;
     }
 
+    /** Returns the hosts that are out of the liveset, although nobody has ordered a maintenance or a reboot. */
+    public static long missing(long hosts, long liveset, PoolIntent intent) {
+        return hosts & ~liveset & ~intent.draining();
+    }
+
     public static PlannerHost host(String name, Manifest manifest, Attributes attributes) {
         long memory = manifest == null ? 0 : Math.max(0, Math.min(MAX_MIB, manifest.memoryMib()));
         return PlannerHost.of(name, memory).inRack(attributes.get(Attribute.RACK));

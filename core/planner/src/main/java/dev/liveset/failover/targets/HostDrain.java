@@ -55,16 +55,24 @@ public record HostDrain(Placing placement, long hosts, List<Leaver> leavers) {
      */
     public record Outcome(FailoverPlan plan, List<Leaver> staying, Optional<Breach> breach, Optional<Breach> warning) {}
 
-    /** @param accepted the part of this drain that is already under way */
+    /**
+     * @param accepted the part of this drain that is already under way
+     * @param isStrict whether a binding target also refuses if the pool misses it already
+     */
     public Outcome check(
-            HostDrain accepted, Optional<Targets> binding, Optional<Targets> advisory, FailoverPlanner planner) {
+            HostDrain accepted,
+            Optional<Targets> binding,
+            boolean isStrict,
+            Optional<Targets> advisory,
+            FailoverPlanner planner) {
         FailoverPlan plan = plan(planner);
         Function<Targets, Optional<Breach>> broken =
                 set -> set.brokenBy(() -> accepted.after(accepted.plan(planner)), after(plan), planner);
         List<Leaver> staying = leavers.stream()
                 .filter(leaver -> !leaver.mayStop && plan.hostOf(leaver.place) == PlannerVm.NO_HOST)
                 .toList();
-        return new Outcome(plan, staying, binding.flatMap(broken), advisory.flatMap(broken));
+        Optional<Breach> breach = binding.flatMap(isStrict ? set -> set.missedBy(after(plan), planner) : broken);
+        return new Outcome(plan, staying, breach, advisory.flatMap(broken));
     }
 
     private FailoverPlan place(Predicate<Leaver> comesFirst, FailoverPlanner planner) {

@@ -54,6 +54,16 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
                 .map(any -> new Breach(Breach.Kind.RACK, left, hostFailures, after, lostRack));
     }
 
+    /** Returns a target that the pool misses, whatever it was like before. */
+    public Optional<Breach> missedBy(PlannerPool pool, FailoverPlanner planner) {
+        int left = tolerated(pool, planner);
+        if (left < hostFailures) {
+            return Optional.of(new Breach(Breach.Kind.HOST_FAILURES, left, hostFailures, pool, example(pool, planner)));
+        }
+        Optional<CounterExample> lostRack = rack ? planner.rackTolerance(pool).counterExample() : Optional.empty();
+        return lostRack.map(any -> new Breach(Breach.Kind.RACK, left, hostFailures, pool, lostRack));
+    }
+
     private Optional<CounterExample> example(PlannerPool pool, FailoverPlanner planner) {
         FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
         return Stream.of(

@@ -21,9 +21,10 @@ import java.util.stream.Stream;
  *
  * @param pending the starts that the pool has already accepted
  * @param needsPlaces whether a change also counts as a breach if it leaves a VM without enough memory now
+ * @param gate null without admission control
  */
 public record VmChanges(
-        Placing placing, Targets targets, List<Change> pending, List<Change> proposed, boolean needsPlaces) {
+        Placing placing, Targets targets, List<Change> pending, List<Change> proposed, boolean needsPlaces, Gate gate) {
     /**
      * A VM as it should be. If it has no host, it starts.
      *
@@ -63,8 +64,24 @@ public record VmChanges(
                 && homeless.size() > homeless(0, after(0, planner)).size()) {
             return Optional.of(noPlace(proposed.get(count - 1), after(count - 1, planner), planner));
         }
-        boolean hasTarget = targets.hostFailures() > 0 || targets.rack();
-        return hasTarget ? targets.brokenBy(() -> after(0, planner), after, planner) : Optional.empty();
+        if (targets.hostFailures() == 0 && !targets.rack()) {
+            return Optional.empty();
+        }
+        boolean addsLoad = proposed.stream().limit(count).anyMatch(this::addsLoad);
+        return gate == null
+                ? targets.brokenBy(() -> after(0, planner), after, planner)
+                : gate.check(targets, () -> after(0, planner), after, addsLoad, planner);
+    }
+
+    private boolean addsLoad(Change change) {
+        PlannerVm now = placing.pool().vm(change.index);
+        boolean isProtected = change.vm.protection() == Protection.PROTECTED;
+        // A VM that waits for a host is in the pool already, and an edit of it is no start.
+        boolean starts = change.vm.host() == PlannerVm.NO_HOST
+                && pending.stream().noneMatch(waiting -> waiting.index == change.index);
+        return starts
+                || change.vm.memoryMib() > now.memoryMib()
+                || isProtected && now.protection() != Protection.PROTECTED;
     }
 
     private List<Change> homeless(int count, PlannerPool pool) {

@@ -31,7 +31,7 @@ class TargetsTest {
         Placing placing = new Placing(pool.build(), Collections.nCopies(9, new VmPreference(0, 0, -1)), 1);
         Targets targets = new Targets(1, false, new BitSet(), 64);
         var verdicts =
-                new VmChanges(placing, targets, starts.subList(0, 2), starts.subList(2, 9), false).check(planner);
+                new VmChanges(placing, targets, starts.subList(0, 2), starts.subList(2, 9), false, null).check(planner);
         assertEquals(Set.of(2, 3, 4, 5), verdicts.keySet());
         assertEquals(
                 List.of(false, false, false, true),

@@ -7,6 +7,7 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.targets.Breach;
 import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Targets;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.settings.FirstTable;
@@ -18,8 +19,10 @@ import java.util.Optional;
  * Asks whether the pool can spare a host, and words the answer.
  *
  * @param accepted the part of the drain that is already under way
+ * @param isStrict whether a binding target also refuses if the pool misses it already
  */
-public record DrainCheck(HostDrain drain, HostDrain accepted, Optional<Targets> binding, Optional<Targets> advisory) {
+public record DrainCheck(
+        HostDrain drain, HostDrain accepted, Optional<Targets> binding, boolean isStrict, Optional<Targets> advisory) {
     /** A forwarded answer has room for this many bytes of names and reasons, beside its advice. */
     private static final int NAME_BYTES = 400;
 
@@ -27,22 +30,33 @@ public record DrainCheck(HostDrain drain, HostDrain accepted, Optional<Targets> 
     private static final int REASON_BYTES = 120;
 
     /**
-     * A target that nobody has chosen must not keep a host from being serviced.
+     * A target that nobody has chosen must not keep a host of a healthy pool from being serviced.
      *
      * @param targets empty while HA is off
+     * @param missing the hosts that are out without an order
      */
     public static DrainCheck of(
-            HostDrain drain, HostDrain accepted, Optional<Targets> targets, Attributes pool, boolean anyway) {
+            HostDrain drain,
+            HostDrain accepted,
+            Optional<Targets> targets,
+            Attributes pool,
+            long missing,
+            boolean anyway) {
         boolean isDefault = FirstTable.hasDefaultTarget(pool);
-        Optional<Targets> chosen = isDefault
+        boolean onlyWarns = isDefault && missing == 0;
+        Optional<Targets> binding = onlyWarns
                 ? targets.filter(Targets::rack).map(set -> new Targets(0, true, set.unfit(), set.mostAtOnce()))
                 : targets;
         return new DrainCheck(
-                drain, accepted, anyway ? Optional.empty() : chosen, anyway || isDefault ? targets : Optional.empty());
+                drain,
+                accepted,
+                anyway ? Optional.empty() : binding,
+                !onlyWarns && (isDefault || pool.isSet(Attribute.ADMISSION_CONTROL)),
+                anyway || onlyWarns ? targets : Optional.empty());
     }
 
     public HostDrain.Outcome answer(FailoverPlanner planner) {
-        return drain.check(accepted, binding, advisory, planner);
+        return drain.check(accepted, binding, isStrict, advisory, planner);
     }
 
     /**

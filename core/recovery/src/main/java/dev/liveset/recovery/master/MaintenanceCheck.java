@@ -5,6 +5,7 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
@@ -77,6 +78,7 @@ final class MaintenanceCheck {
                 evacuation.drain(placement, others, view),
                 table.isHaEnabled() ? Optional.of(model.targets(view)) : Optional.empty(),
                 table.poolAttributes(),
+                PlacementRules.missing(view.countedHosts(), view.liveset, table.intent()),
                 anyway));
     }
 }
