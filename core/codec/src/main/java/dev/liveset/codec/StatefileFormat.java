@@ -86,25 +86,16 @@ public final class StatefileFormat {
     }
 
     /**
-     * Formats the disk for a new pool that should tolerate one host failure as soon as it has two hosts.
+     * Formats the disk for a new pool, with the settings that every new pool has.
      *
+     * @param isRebuilt whether the pool has had another statefile. HA is then off until the import turns it on.
      * @hidden
      */
     @Internal
-    public static void formatNew(StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys, boolean haEnabled)
+    public static void formatNew(
+            StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys, boolean overwrite, boolean isRebuilt)
             throws IOException {
-        format(vdi, pool, maxVms, keys, false, FirstTable.of(pool, haEnabled));
-    }
-
-    /**
-     * Like {@link #formatNew}, with the settings of {@code pool create}.
-     *
-     * @hidden
-     */
-    @Internal
-    public static void formatAsShipped(StatefileVdi vdi, PoolConfig pool, int maxVms, PoolKeys keys)
-            throws IOException {
-        format(vdi, pool, maxVms, keys, false, FirstTable.asShipped(pool, false, List.of()));
+        format(vdi, pool, maxVms, keys, overwrite, FirstTable.of(pool, !isRebuilt, List.of()));
     }
 
     private static void format(

@@ -2,6 +2,7 @@ package dev.liveset.etcd;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.PoolConfig;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -309,6 +310,12 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
                             + "); stop all hosts of the pool first, and" + " wait " + LEASE_SECONDS
                             + " s if one was killed.");
         }
+    }
+
+    /** Returns the majority policy, because etcd stalls for all hosts when its leader dies. */
+    @Override
+    public PoolConfig.Policy policy() {
+        return PoolConfig.Policy.MAJORITY;
     }
 
     private long recordRevision(EtcdAnswer answer) throws IOException {

@@ -38,6 +38,12 @@ public record Mount(String device, Path point, String type) {
         return major + ":" + minor;
     }
 
+    static boolean stallsWithHosts(Path file) throws IOException {
+        return MountTable.containing(file.toRealPath(), MountTable.read(TABLE))
+                .filter(MountTable.Entry::stallsWithHosts)
+                .isPresent();
+    }
+
     /** Returns the type of the file system that contains the file, or {@link #UNKNOWN}. */
     static String typeOf(Path file) throws IOException {
         List<MountTable.Entry> mounts = MountTable.read(TABLE);

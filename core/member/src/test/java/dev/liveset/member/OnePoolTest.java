@@ -6,11 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
+import dev.liveset.TimingPresets;
+import dev.liveset.codec.FormatGuard;
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,9 +94,61 @@ class OnePoolTest {
     }
 
     @Test
-    void shouldTurnHaOnOnlyInTheFormThatSaysSo() {
-        assertTrue(office.view().join().haEnabled());
-        assertFalse(lab.view().join().haEnabled());
+    void shouldMakeTheSamePoolInEachForm() {
+        for (Member member : List.of(office, lab)) {
+            assertTrue(member.view().join().haEnabled());
+            assertTrue(member.operations()
+                    .export()
+                    .join()
+                    .lines()
+                    .toList()
+                    .containsAll(List.of("pool admission-control=yes", "pool return-vms=yes")));
+        }
+    }
+
+    @Test
+    void shouldTakeThePolicyThatTheDiskAsksFor(@TempDir Path root) throws IOException {
+        Path file = Files.write(root.resolve("disk"), new byte[2 << 20]);
+        try (Member member = new TestMachine(root, "h", new UUID(2, 1))
+                .builder()
+                .statefile("ceph")
+                .statefiles(place -> new StallingDisk(FileStatefileVdi.open(file)))
+                .createIfMissing("new", TimingPresets.from(Duration.ofSeconds(3)), 1)
+                .join()
+                .join()) {
+            assertEquals(PoolConfig.Policy.MAJORITY, member.config().policy());
+        }
+        assertEquals(PoolConfig.Policy.XENSERVER, lab.config().policy());
+    }
+
+    private record StallingDisk(StatefileVdi disk) implements StatefileVdi, FormatGuard {
+        @Override
+        public PoolConfig.Policy policy() {
+            return PoolConfig.Policy.MAJORITY;
+        }
+
+        @Override
+        public void requireFormattable(long bytes) {}
+
+        @Override
+        public long sizeBytes() throws IOException {
+            return disk.sizeBytes();
+        }
+
+        @Override
+        public void read(long offset, ByteBuffer into) throws IOException {
+            disk.read(offset, into);
+        }
+
+        @Override
+        public void write(long offset, ByteBuffer from) throws IOException {
+            disk.write(offset, from);
+        }
+
+        @Override
+        public void close() throws IOException {
+            disk.close();
+        }
     }
 
     private static boolean warnsOfHa(Member member) {
@@ -96,12 +157,15 @@ class OnePoolTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldWarnOfProtectedVmsUntilAnOperatorHasDecidedOnHa(boolean isTurnedOn, @TempDir Path root) {
-        try (Member member = new TestMachine(root, "h", new UUID(2, 2))
-                .builder()
-                .createIfMissing("new", TestMachine.TIMINGS, 20)
-                .join()
-                .join()) {
+    void shouldWarnOfProtectedVmsUntilAnOperatorHasDecidedOnHa(boolean isTurnedOn, @TempDir Path root)
+            throws IOException {
+        TestMachine machine = new TestMachine(root, "h", new UUID(2, 2));
+        PoolConfig pool = TestMachine.format(root, List.of(machine), TestMachine.TIMINGS, 20);
+        try (StatefileVdi disk = FileStatefileVdi.open(root.resolve("statefile"))) {
+            boolean isRebuilt = true;
+            StatefileFormat.formatNew(disk, pool, 20, PoolKeys.none(), false, isRebuilt);
+        }
+        try (Member member = machine.builder().pool(pool).join().join()) {
             member.operations()
                     .add(UUID.randomUUID(), "scratch", 1, Map.of("protection", "none"))
                     .join()

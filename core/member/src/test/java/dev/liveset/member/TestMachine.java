@@ -94,7 +94,7 @@ final class TestMachine implements Hypervisor {
             blank.setLength(StatefileFormat.sizeBytes(pool, room));
         }
         try (StatefileVdi disk = FileStatefileVdi.open(file)) {
-            PoolRecord.formatWithHa(disk, pool, room, PoolKeys.none());
+            PoolRecord.formatNew(disk, pool, room, PoolKeys.none());
         }
         return pool;
     }

@@ -70,6 +70,7 @@ class MaintenancePlanTest extends PoolFixture {
     @Test
     void shouldGiveEachVmsOwnReasonInThePlanAndInTheRefusal() {
         begin(2);
+        allowOvercommit();
         start("pinned", 4, "h2", "hosts=h2");
         start("large", 40, "h2");
         start("filler", 30, "h1");

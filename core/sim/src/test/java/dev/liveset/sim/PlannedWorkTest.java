@@ -152,6 +152,7 @@ class PlannedWorkTest extends PoolFixture {
     @Test
     void shouldGiveTheRoomToProtectedVmsWhenAHostReboots() {
         begin(2);
+        allowOvercommit();
         IntStream.range(0, 6).forEach(number -> start("prod" + number, 4, "h2"));
         IntStream.range(0, 2).forEach(number -> start("test" + number, 4, "h2", "protection=none"));
         start("big", 40, "h1");
@@ -233,6 +234,7 @@ class PlannedWorkTest extends PoolFixture {
         done(operations().setPool("return-vms", cause.equals("setting") ? "no" : "yes"));
         pool.await(pool.member("h2").enterMaintenance());
         if (cause.equals("age")) {
+            allowOvercommit();
             UUID squatter = SimAction.vm(2).uuid();
             done(operations().add(squatter, "squatter", 40 * 1024, Map.of()));
             done(operations().start(squatter).written());
@@ -714,6 +716,7 @@ class PlannedWorkTest extends PoolFixture {
     }
 
     private void orderNewcomer(String host) {
+        allowOvercommit();
         UUID vm = SimAction.vm(99).uuid();
         done(operations().add(vm, "new", 30 * 1024, Map.of("protection", "none", "hosts", host)));
         done(operations().start(vm).written());

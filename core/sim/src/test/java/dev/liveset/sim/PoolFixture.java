@@ -48,6 +48,11 @@ abstract class PoolFixture {
         done(operations().start(vm, host(host)).done());
     }
 
+    /** For a test that needs more VMs than the pool can protect. */
+    void allowOvercommit() {
+        done(operations().admissionControl(false));
+    }
+
     /** Returns the host that really runs the VM, or an empty string. */
     String at(String vm) {
         return pool.hostOf(vms.get(vm)).map(TestHost::name).orElse("");

@@ -2,6 +2,7 @@ package dev.liveset.io;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.PoolConfig;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.io.storage.HostStorage;
 import dev.liveset.runtime.Mount;
@@ -168,6 +169,11 @@ public final class BlockDeviceVdi implements StatefileVdi, FormatGuard {
         if (readOnly) {
             throw refused(name, READ_ONLY);
         }
+    }
+
+    @Override
+    public PoolConfig.Policy policy() throws IOException {
+        return HostStorage.ofThisMachine().policyFor(name);
     }
 
     /** Returns the present size, because the disk may have been enlarged for more hosts. */

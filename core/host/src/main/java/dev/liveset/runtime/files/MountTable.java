@@ -52,6 +52,11 @@ public final class MountTable {
      * @param options the options of the file system
      */
     public record Entry(String device, Path point, String type, String source, List<String> options) {
+        /** Returns whether this is Ceph, Gluster or DRBD, which stall for all hosts when one fails. */
+        public boolean stallsWithHosts() {
+            return type.matches(".*(ceph|gluster).*") || source.matches("/dev/d?rbd[/\\d].*");
+        }
+
         /** Returns the value of an option, or an empty string. */
         public String option(String name) {
             return options.stream()

@@ -47,9 +47,8 @@ public record MemberSettings(
      * The pool to create on an empty statefile.
      *
      * @param hosts all hosts of the pool; empty for a pool of only this host
-     * @param hasHa whether it starts with HA on
      */
-    public record NewPool(String name, Timings timings, int maxVms, List<HostAddress> hosts, boolean hasHa) {
+    public record NewPool(String name, Timings timings, int maxVms, List<HostAddress> hosts) {
         /** Of a list of hosts, only the first creates the pool. */
         public boolean isCreatedBy(HostConfig self) {
             return hosts.isEmpty() || hosts.get(0).id().equals(self.id());

@@ -2,6 +2,7 @@ package dev.liveset.recovery.settings;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
@@ -14,19 +15,17 @@ public final class FirstTable {
 
     private FirstTable() {}
 
-    /** A note tells the masters that no operator has chosen the target. */
-    public static PoolTable of(PoolConfig pool, boolean haEnabled) {
-        return of(pool, haEnabled, Attributes.NONE, List.of());
-    }
-
-    /** Returns the table that {@code pool create} writes. Unlike an embedder's pool, its VMs return to their hosts. */
-    public static PoolTable asShipped(PoolConfig pool, boolean haEnabled, List<VmRecord> vms) {
-        return of(pool, haEnabled, new Attributes(Attributes.RETURN_VMS + "=yes"), vms);
-    }
-
-    private static PoolTable of(PoolConfig pool, boolean haEnabled, Attributes settings, List<VmRecord> vms) {
+    /**
+     * Returns the table of every new pool, however it is made. A note tells the masters that no operator has chosen the
+     * target.
+     *
+     * @param haEnabled false only for a pool that is rebuilt, and waits for its import
+     */
+    public static PoolTable of(PoolConfig pool, boolean haEnabled, List<VmRecord> vms) {
         int target = defaultTarget(pool.countedHosts());
-        Attributes all = settings.merge(new Attributes(DEFAULT_TARGET + "=yes"));
+        Attributes all = new Attributes(Attributes.RETURN_VMS + "=yes")
+                .merge(new Attributes(DEFAULT_TARGET + "=yes"))
+                .with(Attribute.ADMISSION_CONTROL, true);
         return new PoolTable(0, 1, haEnabled, target, List.of(), vms, false, PoolIntent.NONE, all, List.of());
     }
 

@@ -54,7 +54,7 @@ public final class StatefileSwap {
         return firstVms.size();
     }
 
-    /** Formats the statefile again, with the settings of {@code pool create}. */
+    /** Formats the statefile again, with the settings of every new pool. */
     public void formatAsShipped() {
         isAsShipped = true;
         format(firstKeys);
@@ -151,7 +151,7 @@ public final class StatefileSwap {
                 try (StatefileStore store = new StatefileStore(new PoolCodec(config, 0, keys), 0, vdi)) {
                     store.writeTable(
                             isAsShipped
-                                    ? FirstTable.asShipped(config, !firstVms.isEmpty(), firstVms)
+                                    ? FirstTable.of(config, true, firstVms)
                                     : new PoolTable(0, 1, true, 1, List.of(), firstVms),
                             1);
                 }

@@ -33,7 +33,7 @@ public final class SettingsFile {
     private final Path file;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-    private record Entry(String value, int line) {}
+    private record Entry(String value, int line, boolean hasComment) {}
 
     private SettingsFile(Path file) {
         this.file = file;
@@ -102,17 +102,33 @@ public final class SettingsFile {
                     written.contains(".") ? written.strip() : written.strip().toLowerCase(Locale.ROOT);
             String given = one.getProperty(written).strip();
             String value = unquoted(given);
-            if (value.equals(given) && COMMENT.matcher(text).find()) {
+            boolean hasComment = value.equals(given) && COMMENT.matcher(text).find();
+            if (hasComment) {
                 // Cutting the comment off could rename an existing pool, or move a host's state directory.
                 caution(
                         place(line) + "the whole of '" + value + "' is the value of '" + key
                                 + "', because a comment needs a line of its own. Move the comment, or put the value in quotes if the pool already uses it.");
             }
-            Entry former = entries.putIfAbsent(key, new Entry(value, line));
+            Entry former = entries.putIfAbsent(key, new Entry(value, line, hasComment));
             if (former != null) {
                 throw mistake(line, "'" + key + "' is also in line " + former.line + "; remove one of them");
             }
         }
+    }
+
+    /**
+     * Throws {@link LivesetException} if a comment follows a value. Only a host that has already run may keep such a
+     * value, comment included.
+     */
+    public void requireNoCommentAfterValue() {
+        entries.forEach((key, entry) -> {
+            if (entry.hasComment) {
+                throw mistake(
+                        key,
+                        "a comment follows the value of '" + key
+                                + "'; give it a line of its own, or put the value in quotes if it is part of it");
+            }
+        });
     }
 
     private static void caution(String sentence) {

@@ -1,5 +1,8 @@
 package dev.liveset.daemon.config;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+
 /** Paths that both the daemon and its command-line clients use. */
 public final class StatePaths {
     /** The state directory, unless the configuration names another. */
@@ -15,4 +18,9 @@ public final class StatePaths {
     public static final String CLASS_ARCHIVE = "var/cache/liveset/classes.jsa";
 
     private StatePaths() {}
+
+    /** Whether a host has ever run with this state directory. */
+    public static boolean isUsed(Path directory) {
+        return Files.exists(directory.resolve("incarnation"));
+    }
 }

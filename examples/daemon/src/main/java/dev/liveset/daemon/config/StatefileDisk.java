@@ -1,5 +1,6 @@
 package dev.liveset.daemon.config;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.codec.StatefileWriters;
 import dev.liveset.etcd.EtcdAccess;
 import dev.liveset.etcd.EtcdVdi;
@@ -66,6 +67,13 @@ public final class StatefileDisk {
         return isEtcd(located) || isFile(located)
                 ? paths
                 : Stream.concat(paths.stream(), Stream.of(located)).toList();
+    }
+
+    /** Returns the policy that suits a statefile, which need not exist yet. */
+    public static PoolConfig.Policy policyFor(Path located) throws IOException {
+        return isEtcd(located)
+                ? PoolConfig.Policy.MAJORITY
+                : HostStorage.ofThisMachine().policyFor(located);
     }
 
     /** Whether it is kept in etcd. */

@@ -2,14 +2,13 @@ package dev.liveset.daemon.setup;
 
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
-import dev.liveset.ShellWords;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
 import dev.liveset.daemon.config.HostFileParser;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
-import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.io.Finding;
 import dev.liveset.io.storage.HostStorage;
@@ -21,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "create",
         description = {
-            "Creates a pool with this machine as its first host, starts it, and turns HA on. Prints the command with"
+            "Creates a pool with this machine as its first host, and starts it with HA on. Prints the command with"
                     + " which the other hosts join.",
             "  liveset pool create /srv/nfs/liveset"
         },
@@ -101,7 +101,11 @@ public final class PoolCreateCommand implements Callable<Integer> {
         PoolKeys keys = hasKey ? settings.keys() : PoolKeys.random();
         String instructions = token.instructions(JoinToken.shared(settings, host.config()), keys, 2);
         Files.createDirectories(settings.joinDirectory());
-        StatefileFormatter.formatNew(disk, file.pool(), file.maxVms(), keys);
+        StatefileFormatter.format(
+                disk,
+                file.pool(),
+                file.maxVms(),
+                vdi -> StatefileFormat.formatNew(vdi, file.pool(), file.maxVms(), keys, false, false));
         if (!hasKey) {
             Settings.write(settings.keyFile(), keys);
         }
@@ -152,16 +156,14 @@ public final class PoolCreateCommand implements Callable<Integer> {
             addresses = List.of(HostSetup.detectedAddress(null, HostConfig.DEFAULT_PORT));
         }
         UUID id = UUID.randomUUID();
-        // Under the default policy, a stall of such storage after a host failure could reset all the other hosts.
-        boolean stalls = StatefileDisk.isEtcd(disk)
-                || storage.policyFor(StatefileDisk.locate(disk)) == PoolConfig.Policy.MAJORITY;
+        PoolConfig.Policy policy = StatefileDisk.policyFor(StatefileDisk.locate(disk));
         Settings settings = new Settings()
                 .set("pool", poolName == null ? host.name() : poolName)
                 .set("generation", UUID.randomUUID().toString())
                 .set("statefile", StatefileDisk.words(disk))
                 .set("vms", isSmall(StatefileDisk.locate(disk)) ? "100" : "1000")
                 .set("timings", timings == null ? timingsFor(disk) : timings)
-                .set("policy", stalls ? "majority" : "xenserver")
+                .set("policy", policy.name().toLowerCase(Locale.ROOT))
                 .set("host." + host.name(), id + " " + String.join(" ", addresses));
         if (host.isLivesetOnly()) {
             settings.set("join-dir", shared.toString());
@@ -191,16 +193,9 @@ public final class PoolCreateCommand implements Callable<Integer> {
     }
 
     private void start(Settings settings, PoolFile file, PrintWriter out) throws IOException, InterruptedException {
-        if (!host.start(settings, file.pool())) {
-            out.println(
-                    "Start the daemon with '" + host.startCommand() + "', and then turn HA on: liveset ha on --config "
-                            + ShellWords.quote(host.config().toString()));
-            return;
-        }
-        Reply on = HostSetup.ask(settings, "ha", "on");
         out.println(
-                on.code() == 0
+                host.start(settings, file.pool())
                         ? host.name() + " is online, and HA is on."
-                        : host.name() + " is online, but HA is off. " + on.text() + " Try again: liveset ha on");
+                        : "Start the daemon with '" + host.startCommand() + "'. HA is on.");
     }
 }

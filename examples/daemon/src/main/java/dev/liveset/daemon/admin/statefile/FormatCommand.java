@@ -4,11 +4,15 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.PoolFile;
+import dev.liveset.daemon.config.SettingsFile;
+import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.daemon.xhad.XhadConf;
+import dev.liveset.member.MemberWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -23,7 +27,9 @@ import picocli.CommandLine.Option;
         description = {
             "Formats a pool's statefile. No host of the pool may be running. An existing file or a"
                     + " device needs --force.",
-            "Run it once, on one machine, before the first host starts. To format again, choose a new generation."
+            "Run it once, on one machine, before the first host starts. To format again, choose a new generation.",
+            "The pool has the settings of 'pool create'. If this machine has been in a pool before, HA is off until"
+                    + " 'vm import' or 'ha on'."
         },
         mixinStandardHelpOptions = true)
 public final class FormatCommand implements Callable<Integer> {
@@ -74,11 +80,17 @@ public final class FormatCommand implements Callable<Integer> {
         PoolConfig pool;
         Path statefile;
         int room;
+        boolean isRebuilt = false;
         if (source.config == null) {
             PoolFile file = HostFile.pool(source.pool);
             pool = file.pool();
             statefile = StatefileDisk.locate(file.statefile());
             room = file.maxVms();
+            SettingsFile settings = SettingsFile.read(source.pool);
+            settings.requireNoCommentAfterValue();
+            requirePolicy(settings, statefile);
+            isRebuilt = StatePaths.isUsed(
+                    Path.of(settings.values().getOrDefault("state-dir", StatePaths.DEFAULT_DIRECTORY)));
             keyFile = keyFile == null ? HostFile.keyFile(source.pool) : keyFile;
         } else {
             XhadConf conf = XhadConf.read(source.config, interop ? PoolConfig.Mode.INTEROP : PoolConfig.Mode.STRICT);
@@ -95,8 +107,30 @@ public final class FormatCommand implements Callable<Integer> {
                             + " hosts and use --force.");
         }
         PoolKeys keys = keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
-        StatefileFormatter.format(statefile, pool, room, keys, overwrite);
-        System.out.println("Formatted " + StatefileDisk.words(statefile) + ".");
+        StatefileFormatter.format(statefile, pool, room, formatter(pool, room, keys, isRebuilt));
+        System.out.println("Formatted " + StatefileDisk.words(statefile) + "."
+                + (isRebuilt
+                        ? " This host has been in a pool before, so HA is off until 'liveset vm import' or 'liveset ha on'."
+                        : ""));
         return 0;
+    }
+
+    /** With xhad.conf, the toolstack has the VMs and the settings of HA. */
+    private MemberWorld.Formatter formatter(PoolConfig pool, int room, PoolKeys keys, boolean isRebuilt) {
+        return source.config == null
+                ? vdi -> StatefileFormat.formatNew(vdi, pool, room, keys, overwrite, isRebuilt)
+                : vdi -> StatefileFormat.format(vdi, pool, room, keys, overwrite);
+    }
+
+    /** Each host takes the policy from its own copy of the file, so this command cannot choose it for them. */
+    private void requirePolicy(SettingsFile settings, Path statefile) throws IOException {
+        if (!settings.values().containsKey("policy")
+                && StatefileDisk.policyFor(statefile) == PoolConfig.Policy.MAJORITY) {
+            throw new LivesetException(
+                    Code.INVALID_CONFIG,
+                    "The storage of " + StatefileDisk.words(statefile) + " can stall when a host fails, and only the"
+                            + " majority policy survives that. Add 'policy = majority' to " + source.pool
+                            + " on every host, or 'policy = xenserver' if the storage runs on other machines.");
+        }
     }
 }

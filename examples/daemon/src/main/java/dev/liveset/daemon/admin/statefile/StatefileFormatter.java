@@ -24,22 +24,17 @@ import java.time.Duration;
 public final class StatefileFormatter {
     private StatefileFormatter() {}
 
-    /** Extends the statefile to the required size and formats it. */
+    /** Formats the statefile of a new pool without a key. */
     public static void format(PoolFile file) throws IOException {
-        format(StatefileDisk.locate(file.statefile()), file.pool(), file.maxVms(), PoolKeys.none(), false);
+        format(
+                StatefileDisk.locate(file.statefile()),
+                file.pool(),
+                file.maxVms(),
+                vdi -> StatefileFormat.formatNew(vdi, file.pool(), file.maxVms(), PoolKeys.none(), false, false));
     }
 
-    public static void format(Path statefile, PoolConfig pool, int vms, PoolKeys keys, boolean overwrite)
-            throws IOException {
-        format(statefile, pool, vms, vdi -> StatefileFormat.format(vdi, pool, vms, keys, overwrite));
-    }
-
-    /** Formats the statefile of a pool that should tolerate one host failure as soon as it has two hosts. */
-    public static void formatNew(Path statefile, PoolConfig pool, int vms, PoolKeys keys) throws IOException {
-        format(statefile, pool, vms, vdi -> StatefileFormat.formatAsShipped(vdi, pool, vms, keys));
-    }
-
-    private static void format(Path statefile, PoolConfig pool, int vms, MemberWorld.Formatter formatter)
+    /** Extends the statefile to the required size and formats it. */
+    public static void format(Path statefile, PoolConfig pool, int vms, MemberWorld.Formatter formatter)
             throws IOException {
         Duration timeout = Duration.ofNanos(pool.timings().statefileTimeoutNanos());
         if (StatefileDisk.isFile(statefile)) {
