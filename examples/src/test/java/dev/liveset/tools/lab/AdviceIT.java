@@ -131,13 +131,9 @@ class AdviceIT extends OperatorStory {
     }
 
     @Test
-    void shouldInstallTheHookAndTurnHaOn() throws Exception {
+    void shouldInstallADeletedHookAgainAndTurnHaOn() throws Exception {
         pair.type("h2", "rm /etc/libvirt/hooks/qemu.d/liveset && liveset ha off");
-        String found = doctor("h2", "second copy|HA is off");
-        assertEquals(
-                2, found.lines().filter(line -> line.contains(": liveset ")).count(), found);
-        // The lab has no ssh, and its doctor always misses a watchdog.
-        follow("h2", found.replace("--install-hook", "--install-hook --here || true"));
+        follow("h2", doctor("h2", "HA is off"));
         assertEquals("", doctor("h2", "second copy|HA is off"));
     }
 

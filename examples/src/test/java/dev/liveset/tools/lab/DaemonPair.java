@@ -143,10 +143,8 @@ final class DaemonPair implements AutoCloseable {
                                             machines.uri("{host}"),
                                             machines.memoryUri("{host}")));
             powerOn(host);
-            tell(power.get(host), command(host, "doctor", "--here", "--install-hook") + "; touch " + host + ".hook");
         }
         for (String host : hosts) {
-            await("the hook is installed", () -> Files.exists(directory.resolve(host + ".hook")));
             startDaemon(host);
         }
         awaitWhole();

@@ -61,6 +61,7 @@ class LibvirtFaultsIT {
                 .start();
         hypervisor = LibvirtHypervisor.builder(machines.definitions())
                 .uri(machines.uri("h1"))
+                .withoutHook()
                 .warnings(warning -> {})
                 .build();
         await(() -> {

@@ -66,6 +66,7 @@ class LibvirtGuestsIT extends HypervisorContract {
             machine = machine == null ? power.toHandle() : machine;
             LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(machines.definitions())
                     .uri(machines.uri(name))
+                    .withoutHook()
                     .warnings(warning -> {})
                     .movesBy(host -> new LibvirtRoute(machines.uri(host.name()), machines.memoryUri(host.name())))
                     .build();

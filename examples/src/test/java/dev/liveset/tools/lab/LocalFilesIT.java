@@ -52,16 +52,6 @@ class LocalFilesIT extends OperatorStory {
     }
 
     @Test
-    void shouldNeedNoCommandForAVmFromBeforeTheGuard() throws Exception {
-        define("h1", "old", localDisk("old-swap"));
-        pair.type("h1", "virsh start old && virsh dumpxml --inactive old >domains/$(virsh domuuid old).xml");
-        order("vm add old");
-        order("--wait vm start old h1");
-        await("its host has seen the disk", () -> Files.exists(shared("old", ".holders")));
-        runOnEachHost("old");
-    }
-
-    @Test
     void shouldLetTwoVmsUseOnePathOnlyOnDifferentHosts() throws Exception {
         for (String host : LibvirtPair.NAMES) {
             define(host, "on-" + host, localDisk("scratch"));

@@ -497,7 +497,7 @@ class VirshTableIT {
         pair.host(here).close();
         try {
             virsh("desc VM --live remembered", "managedsave VM");
-            assertTrue(Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".running")));
+            assertFalse(Files.exists(pair.root(here).resolve("run/libvirt/liveset/" + id + ".running")));
             assertHookRefuses(here, "snapshot-delete VM external");
         } finally {
             pair.startAgent(here);

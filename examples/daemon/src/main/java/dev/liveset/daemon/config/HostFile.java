@@ -37,6 +37,7 @@ public record HostFile(PoolFile pool, Map<String, String> options) {
             "libvirt",
             "move-to",
             "move-memory",
+            "no-hook",
             "vm-program",
             "liveset-only",
             "trust-keeper",

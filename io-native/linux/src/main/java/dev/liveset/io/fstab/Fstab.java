@@ -34,14 +34,6 @@ public final class Fstab {
                 .toList();
     }
 
-    /** Whether the file lies under a mount point of this table at which nothing is mounted. */
-    public static boolean lacksMount(Path root, Path file) {
-        List<Path> mounted = MountTable.read(root.resolve("proc/self/mountinfo")).stream()
-                .map(MountTable.Entry::point)
-                .toList();
-        return read(root).stream().anyMatch(line -> file.startsWith(line.point) && !mounted.contains(line.point));
-    }
-
     /** Returns the command that adds a line. */
     public static String add(String source, Path point, String type, String options) {
         String line = String.join(" ", source, escaped(point), type, options, "0 0");

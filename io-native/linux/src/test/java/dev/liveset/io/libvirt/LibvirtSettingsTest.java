@@ -29,6 +29,7 @@ class LibvirtSettingsTest {
             hanging.bind(UnixDomainSocketAddress.of(directory.resolve("libvirtd")));
             try (LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(directory)
                     .uri("qemu+unix:///system?socket=" + directory.resolve("libvirtd"))
+                    .withoutHook()
                     .patience(Duration.ofMillis(50))
                     .build()) {
                 String why = assertThrows(Exception.class, hypervisor::running).getMessage();

@@ -105,10 +105,6 @@ final class DiskChains {
         return localAmong(chains.values().stream().flatMap(List::stream));
     }
 
-    boolean writesToSharedStorage() {
-        return written().count() > local().size();
-    }
-
     private Stream<DiskImages.Image> written() {
         return chains.keySet().stream()
                 .filter(Disk::keepsWrites)

@@ -1,7 +1,6 @@
 package dev.liveset.io.libvirt.checks;
 
 import dev.liveset.VmId;
-import dev.liveset.io.fstab.Fstab;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.RunRecord;
 import dev.liveset.io.libvirt.files.Shares;
@@ -13,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Tells a VM's real images on this host from the old copies that a missing mount uncovers. A local file belongs to its
- * host, which lists it once an operator has accepted it or the VM has run on it. The shared list of holders has two
- * exceptions: a disk that libvirt has brought to one host, and a disk that any host may have.
+ * host, which lists it once an operator has accepted it or the VM has run on it. The shared list of holders names the disks that
+ * a VM has used without anyone's acceptance. Only that host's file counts then.
  */
 public final class OwnDisks {
+    /** Releases before 0.8.0 wrote this holder without asking. Only the file on the VM's home is trusted. */
     private static final String ANY_HOST = "*";
 
     private final LibvirtHost host;
@@ -40,11 +39,12 @@ public final class OwnDisks {
         for (String image : disks.local()) {
             String holder = host.files.holders(vm).orElse(Map.of()).getOrDefault(image, host.id());
             boolean isOwn = host.copies.ownDisks(vm).contains(image) || wasWrittenUnderEarlierRelease(Path.of(image));
-            if (!(isOwn && holder.equals(host.id())
-                    || holder.equals(ANY_HOST)
-                            && !Fstab.lacksMount(
-                                    Path.of("/"),
-                                    Path.of(image).toFile().getCanonicalFile().toPath()))) {
+            if (!isOwn
+                    || !host.id()
+                            .equals(
+                                    holder.equals(ANY_HOST)
+                                            ? host.files.home(vm).host()
+                                            : holder)) {
                 found.add(image);
             }
         }
@@ -67,8 +67,10 @@ public final class OwnDisks {
         list(local);
         if (!local.isEmpty()) {
             Map<String, String> holders = new TreeMap<>(host.files.holders(vm).orElse(Map.of()));
-            Set<String> kept = Set.of(ANY_HOST, host.id());
-            holders.entrySet().removeIf(held -> local.contains(held.getKey()) && !kept.contains(held.getValue()));
+            String self = host.id();
+            holders.entrySet()
+                    .removeIf(held ->
+                            local.contains(held.getKey()) && !held.getValue().equals(self));
             host.files.writeHolders(vm, holders);
         }
     }
@@ -88,9 +90,7 @@ public final class OwnDisks {
     }
 
     /**
-     * Notes the local images that the VM runs on, or is about to. If there is neither list, the VM was protected before
-     * 0.5.0, when each host started it with its own swap disk or the like. That stays so, unless all its disks are local:
-     * this host may then be the one that exports them.
+     * Notes the local images that the VM runs on, or is about to.
      *
      * @param isInUse whether the path still leads to the VM's file
      */
@@ -101,10 +101,10 @@ public final class OwnDisks {
         Optional<Map<String, String>> stored = host.files.holders(vm);
         Map<String, String> holders = new TreeMap<>(stored.orElse(Map.of()));
         holders.keySet().removeIf(image -> isShared(Path.of(image)));
-        boolean isInherited = stored.isEmpty() && !host.copies.listsOwnDisks(vm) && disks.writesToSharedStorage();
-        for (String image : isInherited ? used : leftovers(disks)) {
-            if (used.contains(image)) {
-                holders.put(image, isInherited ? ANY_HOST : host.id());
+        List<String> leftovers = leftovers(disks);
+        for (String image : used) {
+            if (leftovers.contains(image) || ANY_HOST.equals(holders.get(image))) {
+                holders.put(image, host.id());
             }
         }
         try {

@@ -7,10 +7,12 @@ import dev.liveset.io.libvirt.binding.Volumes;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.DiskImages;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
+import dev.liveset.io.libvirt.files.PrivateFiles;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,10 +70,10 @@ final class StoragePools {
             try {
                 if (name.endsWith(HAS_RUN)) {
                     haveRun.add(pool);
-                } else if (name.endsWith(".xml")) {
-                    new File(states, pool + HAS_RUN).createNewFile();
+                } else if (name.endsWith(".xml") && !List.of(names).contains(pool + HAS_RUN)) {
+                    PrivateFiles.write(Path.of(states.getPath(), pool + HAS_RUN));
                 }
-            } catch (IOException e) {
+            } catch (IOException | InvalidPathException e) {
                 // Without the note, the pool counts as one whose autostart has failed.
             }
         }

@@ -178,7 +178,7 @@ public final class Stamps {
         try {
             for (Path file : files) {
                 if (file.getParent().endsWith(DIRECTORY)) {
-                    file.getParent().toFile().mkdir();
+                    PrivateFiles.directory(file.getParent());
                 }
                 DurableFile.replace(file, text);
             }
@@ -186,6 +186,11 @@ public final class Stamps {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** Closes the stamps of an earlier release to other users. */
+    public void tighten() {
+        places.keySet().forEach(place -> place.stampFiles.forEach(PrivateFiles::tightenAll));
     }
 
     /** Completes the copies of each stamp where one is left, or where the running VM has all files open. */

@@ -6,7 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +50,9 @@ public final class TimeMarks {
 
     private boolean set(VmId vm, String ending) {
         try {
-            directory.toFile().mkdir();
+            PrivateFiles.directory(directory);
             Files.deleteIfExists(path(vm, ending));
-            Files.createFile(path(vm, ending));
+            PrivateFiles.write(path(vm, ending));
             return true;
         } catch (IOException e) {
             return false;
@@ -87,9 +86,9 @@ public final class TimeMarks {
     /** Marks a migration to the socket with this URI, and returns whether it is the only one. */
     public boolean beginMigration(String socket, UUID migration) throws IOException {
         Path own = path(socket, migration);
-        directory.toFile().mkdir();
-        own.getParent().toFile().mkdir();
-        long now = Files.getLastModifiedTime(Files.write(own, new byte[0])).toMillis();
+        PrivateFiles.directory(directory);
+        PrivateFiles.directory(own.getParent());
+        long now = Files.getLastModifiedTime(PrivateFiles.write(own)).toMillis();
         String start = HomeRecord.digest(socket);
         File[] marks = own.getParent().toFile().listFiles((parent, name) -> name.startsWith(start));
         if (marks == null) {
@@ -109,7 +108,7 @@ public final class TimeMarks {
 
     public void renewMigration(String socket, UUID migration) {
         try {
-            Files.write(path(socket, migration), new byte[] {'\n'}, StandardOpenOption.CREATE);
+            PrivateFiles.write(path(socket, migration), (byte) '\n');
         } catch (IOException e) {
             // The mark outlasts the moment in which the migration connects, and only then can two be mixed up.
         }
@@ -125,8 +124,8 @@ public final class TimeMarks {
         if (text.isEmpty()) {
             Files.deleteIfExists(lists.resolve(host));
         } else {
-            directory.toFile().mkdir();
-            lists.toFile().mkdir();
+            PrivateFiles.directory(directory);
+            PrivateFiles.directory(lists);
             DurableFile.replace(lists.resolve(host), text);
         }
     }

@@ -60,7 +60,7 @@ class InspectionsTest {
         host = new LibvirtHost(
                 libvirtd, definitions, new LibvirtPaths(root, TestDriver.URI), new PoolContact(warning -> {}));
         StartHook hook = new StartHook(new LibvirtPaths(root, "qemu:///system"));
-        hook.install();
+        hook.write();
         inspections = new Inspections(host, hook, new DiskGuard(host), this::execute, () -> nowNanos, 0);
         for (int other = 0; other < 40; other++) {
             inspections.of(new VmId(0, other));

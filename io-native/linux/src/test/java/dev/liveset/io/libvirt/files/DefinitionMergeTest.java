@@ -39,4 +39,21 @@ class DefinitionMergeTest {
                 after.text(),
                 DefinitionMerge.merge(domain("", ""), after, domain("", "")).text());
     }
+
+    @Test
+    void shouldKeepTheSecretsThatADumpLeavesOutButNotOverruleAnEdit() throws IOException {
+        String vnc = " passwd='a&amp;b' passwdValidTo='2030-01-01T00:00:00'";
+        String cookies = "<cookies><cookie name='a'>b</cookie></cookies>";
+        String text = "<domain><devices><graphics type='vnc'%s/><graphics type='spice' passwd='%s'/>"
+                + "<disk><source protocol='https' name='%s'><host name='h'/>%s</source><target dev='vda'/></disk>"
+                + "</devices></domain>";
+        Xml domain = Xml.parse("the domain", text.formatted(vnc, "old", "disk", cookies));
+        Xml dump = Xml.parse("the file", text.formatted("", "new", "disk", ""));
+        Xml edited = Xml.parse("the file", text.formatted(" passwd=''", "new", "other", ""));
+
+        assertEquals(
+                text.formatted(vnc, "new", "disk", cookies),
+                DefinitionMerge.withSecrets(dump, domain).text());
+        assertEquals(edited.text(), DefinitionMerge.withSecrets(edited, domain).text());
+    }
 }
