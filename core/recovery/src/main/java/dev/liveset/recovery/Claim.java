@@ -42,7 +42,7 @@ public record Claim(
         KEEPS_ENDING,
         /** The VM cannot start because another process holds a lock on its disk. */
         DISK_LOCKED,
-        /** The VM is paused because the host cannot reach its disk. */
+        /** The host cannot reach the VM's disk. */
         DISK_LOST,
         /** As {@link #DISK_LOST}, and for so long that the master looks for a host that has the disk. */
         DISK_LOST_TOO_LONG,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  *     same until the VM stops again, and change it then. This reveals a run that falls between two listings.
  * @param memoryMib the memory that the VM may use, in MiB, or 0 if unknown. The memory of VMs that are not in the pool
  *     is subtracted from the host's, and a pool VM that is larger than its record says has its record corrected.
- * @param diskError the disk error that has paused or blocked the VM, if any; see {@link Hypervisor#resume}
+ * @param diskError what is wrong with the VM's disk, whether that has paused the VM or its guest gets the errors; see {@link Hypervisor#resume}
  */
 @NullMarked
 public record VmSight(VmId vm, VmState state, String words, long memoryMib, DiskError diskError) {

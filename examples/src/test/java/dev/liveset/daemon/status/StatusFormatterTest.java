@@ -451,7 +451,7 @@ class StatusFormatterTest {
         String host = "h2";
         assertEquals(
                 List.of(
-                        "VM web is not working: it is paused because " + host + " cannot reach its disk.",
+                        "VM web is not working: " + host + " cannot reach its disk.",
                         "VM db is starting: " + host + " is waiting for the lock on its disk to be released."),
                 alerts().stream().map(Problem::message).toList());
     }

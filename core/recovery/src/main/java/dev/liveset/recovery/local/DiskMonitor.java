@@ -11,13 +11,14 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.regions.TableIndex;
 import dev.liveset.recovery.support.Probes;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Handles VMs that the hypervisor has paused because of a disk error. On the VM's host, it resumes the VM and measures
+ * Handles VMs whose disk fails, whether or not the hypervisor has paused them. On the VM's host, it resumes the VM and measures
  * how long the disk has been lost. On a host that is asked to take the VM, it first checks that the disks work there.
  */
 final class DiskMonitor {
@@ -158,7 +159,9 @@ final class DiskMonitor {
                 failing,
                 "VM " + record.name() + " on host " + settings.name(settings.self())
                         + (failing
-                                ? " is paused by an I/O error, and resumes when its disk works again. Check the storage."
+                                ? claim.listing.state() == VmState.PAUSED
+                                        ? " is paused by an I/O error, and resumes when its disk works again. Check the storage."
+                                        : " gets I/O errors from its disk. Check the storage."
                                 : " has been running without an I/O error for two minutes.")));
     }
 

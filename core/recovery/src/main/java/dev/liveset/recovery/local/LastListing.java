@@ -46,7 +46,8 @@ final class LastListing {
         state = sight == null ? VmState.RUNNING : sight.state();
         memoryMib = sight == null ? 0 : Math.max(0, sight.memoryMib());
         diskHangs = sight != null && sight.diskHangs();
-        diskError = diskHangs || state == VmState.PAUSED ? sight.diskError() : VmSight.DiskError.NONE;
+        diskError =
+                sight == null || state == VmState.CRASHED && !diskHangs ? VmSight.DiskError.NONE : sight.diskError();
     }
 
     void onFoundArriving() {

@@ -1,5 +1,6 @@
 package dev.liveset.io.libvirt.files;
 
+import dev.liveset.io.libvirt.binding.FileCalls;
 import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
@@ -36,10 +37,14 @@ public final class Shares {
 
     /** @param directory the mount point or, below an automounter, the name whose lookup may begin a mount */
     record Question(MountTable.Entry mount, Path directory) {
-        /** Makes calls that no client answers from its cache, and returns when they do. */
+        /** Makes calls that need the share's servers, and returns when they answer. */
         void put() {
             var unused = directory.toFile().getTotalSpace();
-            if (!SIZE_SUFFICES.matcher(mount.type()).matches()) {
+            if (mount.type().contains("ceph")) {
+                // A client that has listed a directory answers lookups by itself. Only a metadata server knows this
+                // sum.
+                var unusedToo = FileCalls.getxattr(directory.toString(), "ceph.dir.rbytes", 0, 0);
+            } else if (!SIZE_SUFFICES.matcher(mount.type()).matches()) {
                 var unusedToo = Files.exists(directory.resolve(
                         ".liveset-probe-" + ThreadLocalRandom.current().nextLong()));
             }

@@ -25,6 +25,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HangWatchTest {
     private static final VmId VM = new VmId(0, 1);
@@ -35,9 +37,12 @@ class HangWatchTest {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private long now;
     private String attributes = "";
+    private String kind = "file";
     private final HangWatch watch = new HangWatch(
-            vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source file='" + directory + "/image' "
-                    + attributes + "/><target dev='vda'/></disk></devices></domain>"),
+            vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source " + kind + "='" + directory
+                    + "/image' " + attributes + "/><target dev='vda'/></disk></devices></domain>"),
+            source -> Optional.of(directory.resolve("image"))
+                    .filter(any -> source.attribute("pool").equals("files")),
             tasks::add,
             () -> now);
 
@@ -68,7 +73,7 @@ class HangWatchTest {
     void shouldReportAnNbdServerOnlyIfItHasAnsweredSinceTheStart() throws IOException {
         attributes = "protocol='nbd'";
         Files.write(directory.resolve("image"), new byte[512]);
-        watch.onStart(VM);
+        watch.probeNow(VM);
         tasks.remove().run();
         now += HangWatch.HANGS_NANOS;
         assertFalse(watch.hangs(VM));
@@ -76,6 +81,48 @@ class HangWatchTest {
 
         look();
         assertTrue(watch.hangs(VM));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file,''", "dev,''", "volume,pool='files'"})
+    void shouldReportErrorsThatLastUntilTheDiskAnswers(String ofSource, String more) throws IOException {
+        kind = ofSource;
+        attributes = more;
+        Path image = Files.createDirectory(directory.resolve("image")); // It can be opened, but not read.
+        watch.probeNow(VM);
+        tasks.remove().run();
+        tasks.remove().run();
+        assertFalse(watch.fails(VM));
+        now += HangWatch.HANGS_NANOS;
+        probe();
+        assertTrue(watch.fails(VM));
+        assertFalse(watch.hangs(VM));
+
+        Files.delete(image);
+        Files.write(image, new byte[512]);
+        probe();
+        assertFalse(watch.fails(VM));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file,false", "dev,true"})
+    void shouldMissOnlyADeviceBecauseAnOpenFileNeedsNoName(String ofSource, boolean fails) {
+        kind = ofSource;
+        probe();
+        assertEquals(fails, watch.fails(VM));
+    }
+
+    @Test
+    void shouldNotProbeAVolumeThatIsNoFile() {
+        kind = "volume";
+        attributes = "pool='rbd'";
+        look();
+        assertEquals(0, tasks.size());
+    }
+
+    private void probe() {
+        look();
+        tasks.remove().run();
     }
 
     @Test
