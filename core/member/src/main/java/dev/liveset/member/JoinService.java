@@ -3,7 +3,6 @@ package dev.liveset.member;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
-import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.support.Tasks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,13 +20,11 @@ final class JoinService {
 
     private final Member member;
     private final MemberWorld world;
-    private final PoolKeys keys;
     private final JoinMailbox mailbox;
 
-    JoinService(Member member, MemberWorld world, PoolKeys keys, Path directory) {
+    JoinService(Member member, MemberWorld world, Path directory) {
         this.member = member;
         this.world = world;
-        this.keys = keys;
         mailbox = new JoinMailbox(directory);
     }
 
@@ -41,7 +38,7 @@ final class JoinService {
 
     /** The look is repeated if it hangs, as on a mount that was replaced. */
     private void look() {
-        if (member.master().isEmpty()) {
+        if (member.master().isEmpty() || !member.keys().isPresent()) {
             watch();
             return;
         }
@@ -64,7 +61,7 @@ final class JoinService {
 
     private String answer(String text) {
         try {
-            return admit(JoinRequest.verify(text, keys, Instant.now()));
+            return admit(JoinRequest.verify(text, member.keys(), Instant.now()));
         } catch (IOException | GeneralSecurityException e) {
             return JoinRequest.refusal(
                     "The pool could not process the request: " + LivesetException.withCauses(e) + ".");
@@ -79,7 +76,7 @@ final class JoinService {
         HostConfig host = request.host();
         Optional<HostId> predecessor = request.predecessor(member.config());
         UUID id = predecessor.orElse(host.id()).uuid();
-        String welcome = request.welcome(id, keys);
+        String welcome = request.welcome(id, member.keys());
         String holder = host.name() + "\n" + request.publicKey();
         String use = mailbox.holdsAny(request.uses(), holder) ? null : mailbox.reserve(request.uses(), holder);
         InetSocketAddress[] addresses = host.addresses().toArray(InetSocketAddress[]::new);

@@ -41,7 +41,8 @@ public final class KeyChange {
 
         /**
          * {@linkplain PoolOperations#pauseRebalancing Pauses rebalancing}, waits until the host has no
-         * {@link Member#restartRisks}, stores {@link KeyChange#keysAt} there, {@linkplain Member#handOver restarts} its
+         * {@link Member#restartRisks}, {@linkplain KeyFiles#store stores} {@link KeyChange#keysAt} there,
+         * {@linkplain Member#handOver restarts} its
          * member with them, and waits until that has joined.
          */
         void advance(String host, Stage stage) throws IOException, InterruptedException;

@@ -7,7 +7,9 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolEditions;
+import dev.liveset.codec.PoolRecord;
 import dev.liveset.codec.PoolWordFile;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.member.MemberWorld;
 import dev.liveset.member.support.MemberSettings;
 import dev.liveset.member.support.Tasks;
@@ -16,10 +18,13 @@ import dev.liveset.runtime.StateFiles;
 import dev.liveset.statefile.PoolWord;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Finds the pool's current configuration, which may have changed while this host was out. It also saves the
@@ -46,6 +51,8 @@ final class PoolLocator {
     private volatile PoolConfig first;
 
     private volatile boolean hasDiscovered;
+    /** Whether no agent has started with this state directory, so that it says nothing about the pool's key. */
+    private volatile boolean isNew;
 
     PoolLocator(MemberSettings settings, MemberWorld world) {
         this.settings = settings;
@@ -57,6 +64,7 @@ final class PoolLocator {
     /** The first search of a process. It does not wait long, because a previous process may have armed the watchdog. */
     CompletableFuture<Found> findFirst() {
         byte[] saved = readSaved();
+        isNew = saved == null;
         PoolWord word = saved == null ? null : PoolWordFile.decode(saved);
         PoolConfig given = settings.pool();
         if (given == null && word == null) {
@@ -77,7 +85,8 @@ final class PoolLocator {
         boolean isOurs = word != null && word.held().generation().equals(first.generation());
         Found guess = new Found(isOurs ? word.held() : first, true);
         // The first disk may be long gone, or its forwarding address signed with a key that was dropped.
-        CompletableFuture<Found> search = new Search(guess.pool(), isOurs || saved != null && saved.length == 0).run();
+        boolean mayResume = isOurs || saved != null && saved.length == 0;
+        CompletableFuture<Found> search = withKeys(() -> new Search(guess.pool(), mayResume).run(), Found::pool, false);
         if (saved != null) {
             world.schedule(FIRST_READ_NANOS, () -> search.complete(guess));
         }
@@ -91,7 +100,64 @@ final class PoolLocator {
 
     /** Searches from the last known configuration, however long the storage takes. */
     CompletableFuture<PoolConfig> findAgain(PoolConfig known) {
-        return world.read(() -> searchFrom(known));
+        return world.read(() -> withKeys(() -> searchFrom(known), pool -> pool, true));
+    }
+
+    /**
+     * Searches again if the disk that was found has other keys for this host, which may show it a newer configuration.
+     *
+     * @param mustKnow whether to fail if the keys stay unknown, because an agent would start with them
+     */
+    private <T> CompletableFuture<T> withKeys(
+            Supplier<CompletableFuture<T>> search, Function<T, PoolConfig> pool, boolean mustKnow) {
+        if (settings.keyring().isGiven()) {
+            return search.get();
+        }
+        return search.get()
+                .thenCompose(found -> tasks.call(() -> settleKeys(pool.apply(found), mustKnow))
+                        .thenCompose(isChanged -> isChanged ? search.get() : CompletableFuture.completedFuture(found)));
+    }
+
+    private boolean settleKeys(PoolConfig pool, boolean mustKnow) {
+        String name = pool.edition().statefile().disk();
+        boolean isBlind = mustKnow && isNew && !settings.keyring().isKnown();
+        boolean isOpen = false;
+        try (StatefileVdi disk = settings.open(world, name)) {
+            isOpen = true;
+            if (isBlind && !PoolRecord.isInUse(disk)) {
+                StatefileFormat.inspect(disk, pool, settings.keys()); // Says what is wrong with the disk.
+            }
+            return settings.keyring().settle(disk, settings.path(name));
+        } catch (IOException e) {
+            if (isBlind) {
+                throw new LivesetException(
+                        Code.CANNOT_ACCESS_STATEFILE,
+                        "The statefile could not be read (" + IoReason.of(e) + "); check its connection.",
+                        e);
+            }
+        } catch (RuntimeException e) {
+            if (isBlind || mustKnow && isOpen) {
+                throw e;
+            }
+        }
+        return false; // The start fails for the same reason, and reports it.
+    }
+
+    /** Updates the key file beside the statefile that this host has joined on. It does not wait for the storage. */
+    void publishKeys(PoolConfig pool) {
+        Path file = settings.keyring().isGiven() || !settings.keys().isPresent()
+                ? null
+                : settings.path(pool.edition().statefile().disk());
+        if (file != null) {
+            var unused = tasks.call(() -> {
+                try {
+                    settings.keyring().publish(file);
+                } catch (IOException | LivesetException e) {
+                    world.log().warn("A new host may not find the pool's key beside {}: {}", file, e.getMessage());
+                }
+                return null;
+            });
+        }
     }
 
     private CompletableFuture<PoolConfig> searchFrom(PoolConfig known) {

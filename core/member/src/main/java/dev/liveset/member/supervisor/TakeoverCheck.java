@@ -47,6 +47,8 @@ public final class TakeoverCheck {
         try (StatefileVdi disk = settings.opener() == null
                 ? FileStatefileVdi.open(Path.of(place))
                 : settings.opener().apply(place)) {
+            settings.keyring()
+                    .settle(disk, settings.path(pool.edition().statefile().disk()));
             StatefileFormat.inspect(disk, pool, settings.keys());
         } catch (IOException e) {
             throw refused("The statefile " + place + " cannot be used: " + IoReason.of(e) + ".");

@@ -35,7 +35,7 @@ public record MemberSettings(
         NewPool newPool,
         Path directory,
         Path runDirectory,
-        PoolKeys keys,
+        MemberKeys keyring,
         Supplier<Watchdog> watchdog,
         Function<PoolConfig, HeartbeatChannel> heartbeat,
         BooleanSupplier hasVms,
@@ -53,6 +53,15 @@ public record MemberSettings(
         public boolean isCreatedBy(HostConfig self) {
             return hosts.isEmpty() || hosts.get(0).id().equals(self.id());
         }
+    }
+
+    public PoolKeys keys() {
+        return keyring.current();
+    }
+
+    /** Returns the path of a disk, or null if only the application's function knows what its name means. */
+    public Path path(String disk) {
+        return opener == null || resolve(disk).startsWith("/") ? Path.of(resolve(disk)) : null;
     }
 
     /** Resolves the name of a disk in the pool's configuration. The empty name means the member's own setting. */
