@@ -381,7 +381,7 @@ public final class OwnManifest {
         return durable == null ? 0 : durable.manifest().sequence();
     }
 
-    boolean isWriteUnderWay() {
+    public boolean isWriteUnderWay() {
         return inFlight != null;
     }
 

@@ -105,7 +105,11 @@ public final class CommandQueue {
         while (!waiting.isEmpty() && view.nowNanos < waiting.peek().untilNanos()) {
             Waiting next = waiting.peek();
             Operation operation = Operation.of(next.command());
-            long caughtUpNanos = next.untilNanos() - PATIENCE_NANOS + CATCH_UP_NANOS;
+            long givenNanos = next.untilNanos() - PATIENCE_NANOS;
+            if (editor.catchesUp(operation, givenNanos, view, actions)) {
+                return;
+            }
+            long caughtUpNanos = givenNanos + CATCH_UP_NANOS;
             if (view.nowNanos < caughtUpNanos && editor.awaitsManifest(operation, view)) {
                 wake.at(caughtUpNanos);
                 return;
