@@ -71,9 +71,10 @@ final class JournalServer {
 
     private CompletableFuture<List<Line>> since(Journal.Source source, JournalCursor cursor, boolean isWaiting) {
         cursor.requirePoolOf(source.cursor());
-        BooleanSupplier hasNews = () -> cursor.lacksPartOf(source.cursor());
-        return (isWaiting && !hasNews.getAsBoolean() ? await(hasNews) : completedFuture(true))
-                .thenCompose(any -> source.since(cursor, false))
+        boolean mayWait = isWaiting && waits.tryAcquire();
+        return completedFuture(cursor)
+                .thenCompose(from -> source.since(from, mayWait))
+                .whenComplete((batch, failure) -> waits.release(mayWait ? 1 : 0))
                 .thenApply(JournalText::of);
     }
 

@@ -29,9 +29,8 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
     /** What a reply adds to the line of each entry, apart from escapes. */
     private static final int RECORD_BYTES = 48;
 
-    /** Returns the events after the cursor that fit into one reply. A log that is behind the cursor has none. */
-    public static JournalBatch after(JournalCursor cursor, JournalLog log, String generation) {
-        JournalCursor end = JournalCursor.atEndOf(log, generation);
+    /** Returns the events between two cursors that fit into one reply. A log that is behind the first has none. */
+    public static JournalBatch between(JournalCursor cursor, JournalCursor end, JournalLog log) {
         cursor.requirePoolOf(end);
         if (!cursor.lacksPartOf(end)) {
             return new JournalBatch(List.of(), cursor);
@@ -63,7 +62,7 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
                 events.add(event);
             }
         }
-        return new JournalBatch(List.copyOf(events), new JournalCursor(generation, stamps));
+        return new JournalBatch(List.copyOf(events), new JournalCursor(end.generation(), stamps));
     }
 
     /** Returns as many of the first events as fit into a reply, and at least one if there is any. */

@@ -25,8 +25,17 @@ public record JournalCursor(String generation, Map<Integer, Long> stamps) {
 
     /** Returns the cursor of a reader that has had all of this log. */
     public static JournalCursor atEndOf(JournalLog log, String generation) {
+        return at(Long.MAX_VALUE, log, generation);
+    }
+
+    /** Returns the cursor of a reader that has had this log up to a position. */
+    public static JournalCursor at(long position, JournalLog log, String generation) {
         Map<Integer, Long> newest = new TreeMap<>();
         long[] all = log.readableStamps();
+        log.stored(position).stream()
+                .map(JournalLog.Positioned::entry)
+                .filter(later -> later.author() != JournalEntry.LOCAL)
+                .forEach(later -> all[later.author()] = Math.min(all[later.author()], later.previous()));
         for (int author = 0; author < all.length; author++) {
             if (all[author] > 0) {
                 newest.put(author, all[author]);

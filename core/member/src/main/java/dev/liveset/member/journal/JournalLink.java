@@ -27,12 +27,17 @@ public final class JournalLink {
     private final JournalStore store;
     private final MemberWorld world;
     private final Supplier<PoolStatus> online;
+    private final Runnable onAnswers;
     private final Chore round;
     private final Queue<Datagram> received = new ArrayBlockingQueue<>(MOST_WAITING);
     private volatile Connection connection;
 
-    /** @param online returns null while this host is not in the liveset */
-    public JournalLink(JournalStore store, MemberWorld world, Supplier<PoolStatus> online) {
+    /**
+     * @param online returns null while this host is not in the liveset
+     * @param onAnswers is called when the {@link #copiedStamp} may have grown, and must not block
+     */
+    public JournalLink(JournalStore store, MemberWorld world, Supplier<PoolStatus> online, Runnable onAnswers) {
+        this.onAnswers = onAnswers;
         this.store = store;
         this.world = world;
         this.online = online;
@@ -70,6 +75,11 @@ public final class JournalLink {
         return exchange.hasCaughtUp(world.nanoTime());
     }
 
+    /** Returns the stamp of this host's newest entry that another host has. */
+    public long copiedStamp(PoolStatus status) {
+        return connection.exchange.get().copiedStamp(status.host());
+    }
+
     /** The host that records for the pool. Without a master, somebody must still report that. */
     private static int recorder(PoolStatus status) {
         return status.master() >= 0 ? status.master() : HostSet.lowest(status.liveset());
@@ -102,7 +112,8 @@ public final class JournalLink {
         if (status != null) {
             exchange.talkTo(partners(status), world.nanoTime());
         }
-        for (int left = received.size(); left > 0; left--) {
+        int count = received.size();
+        for (int left = count; left > 0; left--) {
             Datagram datagram = received.remove();
             byte[] content = codec.decode(datagram.bytes, datagram.source);
             if (content != null) {
@@ -113,6 +124,8 @@ public final class JournalLink {
                 world.nanoTime(), (host, content) -> current.channel.sendLater(host, codec.encode(host, content)));
         if (store.log().position() != before) {
             store.onAdded();
+        } else if (count > 0) {
+            onAnswers.run();
         }
     }
 }

@@ -235,7 +235,7 @@ public final class JournalLog {
     }
 
     /** Returns everything after the position, with repetitions. */
-    synchronized List<Positioned> stored(long after) {
+    public synchronized List<Positioned> stored(long after) {
         return byPosition.tailMap(after, false).values().stream()
                 .map(Item::event)
                 .toList();

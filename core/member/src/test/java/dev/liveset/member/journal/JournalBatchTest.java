@@ -36,7 +36,7 @@ class JournalBatchTest {
 
     /** Returns the stamps of the next batch. The reader keeps nothing but the cursor's text, as after a restart. */
     private List<Long> read(JournalLog host) {
-        JournalBatch batch = JournalBatch.after(cursor, host, POOL);
+        JournalBatch batch = JournalBatch.between(cursor, JournalCursor.atEndOf(host, POOL), host);
         cursor = JournalCursor.parse(batch.next().text());
         return stamps(batch.events());
     }
@@ -157,6 +157,7 @@ class JournalBatchTest {
             assertThrows(IllegalArgumentException.class, () -> JournalCursor.parse(damaged), damaged);
         }
         assertThrows(
-                IllegalArgumentException.class, () -> JournalBatch.after(JournalCursor.parse(text), host(), "other"));
+                IllegalArgumentException.class,
+                () -> JournalBatch.between(JournalCursor.parse(text), JournalCursor.atEndOf(host(), "other"), host()));
     }
 }

@@ -1,72 +1,183 @@
 package dev.liveset.sim.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.JournalListener;
 import dev.liveset.member.Member;
-import dev.liveset.recovery.CommandResult;
+import dev.liveset.member.PoolView;
+import dev.liveset.runtime.VmOrder;
 import dev.liveset.sim.TestHost;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A listener can act on a VM's event: the view agrees with it, and the pool takes the next command. */
+/** An event is true when it arrives, and arrives once: the view agrees with it, and the pool takes the next command. */
 @Tag("slow")
 class ListenerTimingTest extends ShippedPool {
-    @Test
-    void shouldShowTheResultOfAnEventInTheViewOfEveryHost() {
+    private final Map<String, Integer> seen = new TreeMap<>();
+
+    /** Takes a view at each event of a listener and of a follower on each host, and counts what those views say. */
+    private void look(BiFunction<JournalEvent, PoolView, Object> says, List<JournalEvent.Type> types) {
+        for (TestHost host : pool.hosts()) {
+            Member member = host.member();
+            JournalListener listener = event -> {
+                if (types.contains(event.type())) {
+                    var unused = member.view()
+                            .thenAccept(
+                                    view -> seen.merge(event.type() + " " + says.apply(event, view), 1, Integer::sum));
+                }
+            };
+            member.journal().addListener(listener);
+            member.journal().follow(member.journal().cursor(), (events, cursor) -> events.forEach(listener::onEvent));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0 h1", "900 h1", "900 h2", "900 h3"})
+    void shouldShowTheResultOfAnEventInTheViewOfEveryHost(String latency) {
         begin(3);
         start("db", 4, "h2");
         pass(5);
         UUID db = vms.get("db");
-        Set<String> seen = new TreeSet<>();
-        for (TestHost host : pool.hosts()) {
-            Member member = host.member();
-            member.journal().addListener(event -> {
-                if (event instanceof JournalEvent.VmEvent) {
-                    var unused = member.view()
-                            .thenAccept(view -> seen.add(event.type() + " "
-                                    + view.vm(db).orElseThrow().state()));
-                }
-            });
-        }
+        look(
+                (event, view) -> view.vm(db).orElseThrow().state(),
+                List.of(JournalEvent.Type.VM_MIGRATED, JournalEvent.Type.VM_STARTED, JournalEvent.Type.VM_STOPPED));
+        pool.play("storage-latency " + latency);
 
-        for (int round = 0; round < 6; round++) {
-            Duration pause = Duration.ofMillis(3_000 + 137 * round);
-            done(operations().migrate(db, id("h" + (1 + (round + 2) % 3))).done());
+        for (int round = 0; round < 3; round++) {
+            Duration pause = Duration.ofMillis(45_000 + 337 * round);
+            done(operations().migrate(db, id("h" + (1 + (round + 2) % 3))).written());
             pool.run(pause);
-            done(operations().stop(db).done());
+            done(operations().stop(db).written());
             pool.run(pause);
-            done(operations().start(db).done());
+            done(operations().start(db, id("h" + (1 + (round + 2) % 3))).written());
             pool.run(pause);
         }
 
-        assertEquals(Set.of("VM_MIGRATED RUNNING", "VM_STARTED RUNNING", "VM_STOPPED STOPPED"), seen);
+        assertEquals(Map.of("VM_MIGRATED RUNNING", 18, "VM_STARTED RUNNING", 18, "VM_STOPPED STOPPED", 18), seen);
     }
 
     @Test
-    void shouldTakeTheNextMigrationFromAListener() {
+    void shouldShowAFailoverInTheViewOfAHostWithSlowStorage() {
+        begin(4);
+        start("db", 4, "h1");
+        pass(5);
+        look(
+                (event, view) -> switch (event.type()) {
+                    case HOST_FAILED -> view.host(id("h1")).orElseThrow().isLive();
+                    case MASTER_CHANGED -> view.master().map(host -> host.id()).equals(event.host());
+                    default -> view.vm(vms.get("db")).orElseThrow().state();
+                },
+                List.of(
+                        JournalEvent.Type.HOST_FAILED,
+                        JournalEvent.Type.MASTER_CHANGED,
+                        JournalEvent.Type.VM_RESTARTED));
+
+        pool.play("storage-latency 900 h4").play("power-off h1");
+        pass(90);
+
+        assertEquals(Map.of("HOST_FAILED false", 6, "MASTER_CHANGED true", 6, "VM_RESTARTED RUNNING", 6), seen);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0 h1", "900 h1", "900 h2", "900 h3"})
+    void shouldTakeTheNextCommandFromAFollower(String latency) {
         begin(3);
         start("db", 4, "h2");
+        pass(5);
         UUID db = vms.get("db");
-        List<CommandResult.Status> results = new ArrayList<>();
-        List<UUID> route = new ArrayList<>(List.of(id("h1"), id("h2"), id("h3"), id("h2"), id("h1")));
-        pool.member("h1").journal().addListener(event -> {
-            if (event.type() == JournalEvent.Type.VM_MIGRATED && !route.isEmpty()) {
-                var unused =
-                        operations().migrate(db, route.remove(0)).done().thenAccept(one -> results.add(one.status()));
+        Member member = pool.member("h2");
+        Queue<Supplier<VmOrder>> orders = new ArrayDeque<>(List.of(
+                () -> member.operations().migrate(db, id("h1")),
+                () -> member.operations().migrate(db, id("h2")),
+                () -> member.operations().stop(db),
+                () -> member.operations().start(db, id("h3")),
+                () -> member.operations().migrate(db, id("h2")),
+                () -> member.operations().migrate(db, id("h3"))));
+        List<String> results = new ArrayList<>();
+        member.journal()
+                .follow(
+                        member.journal().cursor(),
+                        (events, cursor) -> events.forEach(event -> {
+                            if (event instanceof JournalEvent.VmEvent && !orders.isEmpty()) {
+                                var unused = orders.remove()
+                                        .get()
+                                        .written()
+                                        .thenAccept(one -> results.add(one.status() + one.sentence()));
+                            }
+                        }));
+        pool.play("storage-latency " + latency);
+
+        done(operations().migrate(db, id("h3")).written());
+        pass(240);
+
+        assertEquals(Collections.nCopies(6, "DONE"), results);
+    }
+
+    @Test
+    void shouldPassOnAMigrationByAnotherToolOnceThePoolHasTakenTheVmOver() {
+        begin(3);
+        start("db", 4, "h2");
+        pass(5);
+        look(
+                (event, view) -> view.vm(vms.get("db"))
+                        .orElseThrow()
+                        .host()
+                        .orElseThrow()
+                        .name(),
+                List.of(JournalEvent.Type.VM_MIGRATED));
+
+        pool.play("move-by-hand 1 h3");
+        pass(12);
+
+        assertEquals(Map.of("VM_MIGRATED h3", 6), seen);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HOST_FAILED", "VM_LOST", "VM_RESTARTED", "PROBLEM_RAISED"})
+    void shouldGiveAnEventOnceAlthoughTheMasterDiesAsItIsRead(JournalEvent.Type type) {
+        begin(4);
+        start("db", 4, "h4");
+        pass(5);
+        String master = view().master().orElseThrow().name();
+        List<JournalEvent> copy = new ArrayList<>();
+        List<String> cursors = new ArrayList<>();
+        Supplier<List<JournalEvent>> matching = () -> copy.stream()
+                .filter(event -> event.type() == type && !event.hostName().equals(master))
+                .filter(event ->
+                        event.message().contains("h4 ") && !event.message().contains("stopped responding on")
+                                || event.type() == JournalEvent.Type.HOST_FAILED)
+                .toList();
+        pool.member(master).journal().follow("", (events, cursor) -> {
+            copy.addAll(events);
+            cursors.add(cursor);
+            if (!matching.get().isEmpty()) {
+                pool.play("power-off " + master);
             }
         });
+        done(operations().setHost(id(master), Map.of("cordoned", "yes")));
 
-        done(operations().migrate(db, id("h3")).done());
-        pass(60);
+        pool.play("power-off h4").runUntil(() -> !matching.get().isEmpty());
+        List<JournalEvent> first = matching.get();
+        pool.member("h3").journal().follow(cursors.get(cursors.size() - 1), (events, cursor) -> copy.addAll(events));
+        pass(90);
 
-        assertEquals(Collections.nCopies(5, CommandResult.Status.DONE), results);
+        assertEquals(first, matching.get());
+        assertTrue(pool.member("h3").journal().history().containsAll(first));
     }
 }
