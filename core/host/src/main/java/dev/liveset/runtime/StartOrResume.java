@@ -54,6 +54,9 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
                     LivesetException.Code.INVALID_LOCALHOST_STATE,
                     "The previous Liveset process ended with its software watchdog armed. The host can join when that watchdog has expired, and the processes that it guarded have exited.");
         }
+        if (incarnations.isFirstStart()) {
+            spec.hypervisor().setUp();
+        }
         IncarnationFile.Start start = incarnations.next(machine.wallClockMillis(), bootId);
         machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), null);
         return new StartOrResume(start, null, former != null && former.deadlineNanos == 0 && !former.fenced);

@@ -95,6 +95,11 @@ public abstract class ForwardingHypervisor implements Hypervisor {
     }
 
     @Override
+    public void setUp() {
+        wrapped.setUp();
+    }
+
+    @Override
     public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
         wrapped.attach(poolVms);
     }

@@ -38,6 +38,7 @@ final class WrapperCheck {
             lost.removeAll(defaultsOf(inner));
         }
         lost.remove("runsVmsAsChildren"); // Its default is the safe answer.
+        lost.remove("setUp"); // It only fails early, and a wrapper that is older than the method must still start.
         if (!lost.isEmpty()) {
             throw new IllegalArgumentException(wrapper.getClass().getName() + " wraps the hypervisor in its field "
                     + field.getName() + ", but does not pass on " + lost + ", so the pool would lose what they guard."

@@ -119,6 +119,7 @@ public final class HardwareWatchdog implements Watchdog {
         WatchdogDevice opened = opener.open();
         try {
             found.addAll(WatchdogProof.ofKind(opened, opener.nowayout()));
+            found.addAll(WatchdogProof.ofGuests(opened, opener));
             WatchdogProof.require(config, found);
             timeouts = TimeoutTable.tryOut(opened, longestSeconds);
             identity = opened.identity();

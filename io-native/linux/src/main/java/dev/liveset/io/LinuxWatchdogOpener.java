@@ -46,6 +46,11 @@ record LinuxWatchdogOpener(Path device, Path classDirectory) implements Watchdog
     }
 
     @Override
+    public boolean isDom0() {
+        return XenHost.find(Path.of("/")).isPresent();
+    }
+
+    @Override
     public boolean exists() {
         return Files.exists(device);
     }

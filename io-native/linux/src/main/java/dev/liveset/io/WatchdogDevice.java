@@ -89,6 +89,11 @@ interface WatchdogDevice {
         /** Loads a kernel module. A failure shows in {@link #exists}. */
         default void load(String module) {}
 
+        /** Whether this kernel is Xen's dom0, whose guests outlive it. */
+        default boolean isDom0() {
+            return false;
+        }
+
         /** Whether the device exists. */
         boolean exists();
 

@@ -39,6 +39,8 @@ public enum WatchdogDoubt {
     DRILL_LATE(Kind.BLOCKING),
     /** The recorded {@link FireDrill} used a different device or driver. */
     OTHER_DRILL(Kind.BLOCKING),
+    /** The watchdog is softdog in Xen's dom0. If dom0 hangs, it never fires, while the guests keep running. */
+    XEN_SOFTDOG(Kind.BLOCKING),
     /** The watchdog is a kernel timer (softdog), so it cannot reset the machine if the kernel hangs. */
     SOFTWARE(Kind.WARNING),
     /** The timer cannot be stopped once started, so this host cannot turn off HA without a reset. */

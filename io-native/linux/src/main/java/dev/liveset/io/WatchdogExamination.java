@@ -118,6 +118,7 @@ final class WatchdogExamination {
             facts.add("last reset " + (opener.resetByWatchdog() ? "by this watchdog" : "not by this watchdog")
                     + ", according to its driver");
             findings.addAll(WatchdogProof.ofKind(device, opener.nowayout()));
+            findings.addAll(WatchdogProof.ofGuests(device, opener));
             int set = device.setTimeoutSeconds(seconds);
             int read = set < 0 ? device.timeoutSeconds() : set;
             facts.add("when asked for " + seconds + " s, it is set to " + read + " s");

@@ -45,7 +45,7 @@ public final class WatchdogModules {
         String module = WatchdogDriver.module(sysfs, identity);
         List<Finding> findings = new ArrayList<>();
         if (module.equals(SOFTWARE_MODULE) && isXen) {
-            findings.add(Finding.warning(
+            findings.add(Finding.problem(
                     "softdog cannot stop the guests if dom0 hangs, but Xen's watchdog can.",
                     "Replace softdog with xen_wdt in /etc/modules, reboot, and repeat the drill."));
         }

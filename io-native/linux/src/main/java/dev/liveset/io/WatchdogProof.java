@@ -168,6 +168,16 @@ public record WatchdogProof(
         return findings;
     }
 
+    /** Returns the reason why the open device would not stop the guests of a dead host. */
+    static List<WatchdogFinding> ofGuests(WatchdogDevice device, WatchdogDevice.Opener opener) {
+        return device.identity().equals(SOFTDOG) && opener.isDom0()
+                ? List.of(new WatchdogFinding(
+                        WatchdogDoubt.XEN_SOFTDOG,
+                        "softdog cannot stop Xen's guests if dom0 hangs, so a VM could run twice; replace softdog with"
+                                + " xen_wdt in /etc/modules, reboot and repeat the drill, or accept XEN_SOFTDOG"))
+                : List.of();
+    }
+
     /**
      * Returns the problems with a device that was asked for a timeout of {@code asked} seconds and set {@code read}.
      */

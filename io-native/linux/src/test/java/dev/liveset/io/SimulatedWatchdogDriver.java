@@ -16,6 +16,7 @@ final class SimulatedWatchdogDriver implements WatchdogDevice.Opener, WatchdogDe
     int options = MAGICCLOSE | KEEPALIVEPING;
     boolean settable = true;
     boolean nowayout;
+    boolean isDom0;
     boolean isLoaded = true;
     boolean disableWorks = true;
     /** Timeouts are rounded up to a multiple of this. */
@@ -129,6 +130,11 @@ final class SimulatedWatchdogDriver implements WatchdogDevice.Opener, WatchdogDe
     @Override
     public boolean resetByWatchdog() {
         return (bootStatus & CARDRESET) != 0;
+    }
+
+    @Override
+    public boolean isDom0() {
+        return isDom0;
     }
 
     @Override

@@ -196,6 +196,24 @@ class WatchdogProofTest {
     }
 
     @Test
+    void shouldArmSoftdogOnXenOnlyIfThatIsAccepted() {
+        driver.isDom0 = true;
+        HardwareWatchdogConfig config = unproven.accepting(WatchdogDoubt.UNDRILLED);
+        HardwareWatchdog hardware = watchdog(config);
+        hardware.arm(20 * SECOND);
+        hardware.disarm();
+
+        driver.identity = "Software Watchdog";
+        assertTrue(refusal(config).contains("xen_wdt"));
+        assertFalse(driver.running);
+        watchdog(config.accepting(WatchdogDoubt.XEN_SOFTDOG)).arm(20 * SECOND);
+        assertTrue(driver.running);
+
+        driver.killFeeder();
+        assertTrue(watchdog(config).takeUp(), "an upgrade must not end in a reset");
+    }
+
+    @Test
     void shouldArmWithAWarningWhatNeverStopsAgain() {
         passDrill();
         driver.nowayout = true;

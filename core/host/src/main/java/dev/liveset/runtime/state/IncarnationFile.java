@@ -66,6 +66,15 @@ public final class IncarnationFile {
         }
     }
 
+    /** Returns whether no agent has ever started in this directory. */
+    public boolean isFirstStart() {
+        try {
+            return stored().length == 0;
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
     /** Returns whether this directory records neither a later process than this one nor a different boot id. */
     public boolean isLast(long process, UUID bootId) {
         try {

@@ -20,7 +20,7 @@ public final class WatchdogOptions {
             paramLabel = "DOUBT",
             split = ",",
             description = "Arm the watchdog despite these findings: ROUNDED, UNDRILLED, DRILL_FAILED,"
-                    + " DRILL_LATE or OTHER_DRILL.")
+                    + " DRILL_LATE, OTHER_DRILL or XEN_SOFTDOG.")
     private List<WatchdogDoubt> accepted = List.of();
 
     @Option(

@@ -7,8 +7,8 @@ import dev.liveset.io.libvirt.binding.Volumes;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.DiskImages;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
-import dev.liveset.io.libvirt.files.PrivateFiles;
 import dev.liveset.io.libvirt.home.LibvirtHost;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ final class StoragePools {
                 if (name.endsWith(HAS_RUN)) {
                     haveRun.add(pool);
                 } else if (name.endsWith(".xml") && !List.of(names).contains(pool + HAS_RUN)) {
-                    PrivateFiles.write(Path.of(states.getPath(), pool + HAS_RUN));
+                    PrivateFiles.write(Path.of(states.getPath(), pool + HAS_RUN), "");
                 }
             } catch (IOException | InvalidPathException e) {
                 // Without the note, the pool counts as one whose autostart has failed.

@@ -178,7 +178,7 @@ public final class Stamps {
         try {
             for (Path file : files) {
                 if (file.getParent().endsWith(DIRECTORY)) {
-                    PrivateFiles.directory(file.getParent());
+                    FileModes.directory(file.getParent());
                 }
                 DurableFile.replace(file, text);
             }
@@ -190,7 +190,7 @@ public final class Stamps {
 
     /** Closes the stamps of an earlier release to other users. */
     public void tighten() {
-        places.keySet().forEach(place -> place.stampFiles.forEach(PrivateFiles::tightenAll));
+        places.keySet().forEach(place -> place.stampFiles.forEach(FileModes::tightenAll));
     }
 
     /** Completes the copies of each stamp where one is left, or where the running VM has all files open. */

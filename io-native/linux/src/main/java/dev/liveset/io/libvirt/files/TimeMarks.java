@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt.files;
 
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.runtime.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,9 +51,9 @@ public final class TimeMarks {
 
     private boolean set(VmId vm, String ending) {
         try {
-            PrivateFiles.directory(directory);
+            FileModes.directory(directory);
             Files.deleteIfExists(path(vm, ending));
-            PrivateFiles.write(path(vm, ending));
+            PrivateFiles.write(path(vm, ending), "");
             return true;
         } catch (IOException e) {
             return false;
@@ -86,9 +87,9 @@ public final class TimeMarks {
     /** Marks a migration to the socket with this URI, and returns whether it is the only one. */
     public boolean beginMigration(String socket, UUID migration) throws IOException {
         Path own = path(socket, migration);
-        PrivateFiles.directory(directory);
-        PrivateFiles.directory(own.getParent());
-        long now = Files.getLastModifiedTime(PrivateFiles.write(own)).toMillis();
+        FileModes.directory(directory);
+        FileModes.directory(own.getParent());
+        long now = Files.getLastModifiedTime(PrivateFiles.write(own, "")).toMillis();
         String start = HomeRecord.digest(socket);
         File[] marks = own.getParent().toFile().listFiles((parent, name) -> name.startsWith(start));
         if (marks == null) {
@@ -108,7 +109,7 @@ public final class TimeMarks {
 
     public void renewMigration(String socket, UUID migration) {
         try {
-            PrivateFiles.write(path(socket, migration), (byte) '\n');
+            PrivateFiles.write(path(socket, migration), "\n");
         } catch (IOException e) {
             // The mark outlasts the moment in which the migration connects, and only then can two be mixed up.
         }
@@ -124,8 +125,8 @@ public final class TimeMarks {
         if (text.isEmpty()) {
             Files.deleteIfExists(lists.resolve(host));
         } else {
-            PrivateFiles.directory(directory);
-            PrivateFiles.directory(lists);
+            FileModes.directory(directory);
+            FileModes.directory(lists);
             DurableFile.replace(lists.resolve(host), text);
         }
     }

@@ -1,32 +1,16 @@
 package dev.liveset.io.libvirt.files;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Keeps other users from reading the adapter's files, which hold the names, disks and console passwords of VMs. */
-public final class PrivateFiles {
-    private PrivateFiles() {}
-
-    /** Creates or rewrites a small file in place. */
-    public static Path write(Path file, byte... content) throws IOException {
-        try (SeekableByteChannel channel = Files.newByteChannel(
-                file,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
-                channel.write(bytes);
-            }
-        }
-        return file;
-    }
+public final class FileModes {
+    private FileModes() {}
 
     /** Creates a directory but not its parent, which may be a share that is not mounted. */
     public static Path directory(Path directory) {
@@ -68,7 +52,7 @@ public final class PrivateFiles {
             tighten(top);
             String[] names = top.toFile().list();
             for (String name : names == null ? new String[0] : names) {
-                DiskImages.path(top + "/" + name).ifPresent(PrivateFiles::tightenAll);
+                DiskImages.path(top + "/" + name).ifPresent(FileModes::tightenAll);
             }
         }
     }
