@@ -77,11 +77,12 @@ class ArchitectureTest {
 
     /**
      * Package of ours → the packages of ours that it may know besides itself; {@code ""} is the base package,
-     * and includes {@code answers}.
+     * and includes {@code answers} and {@code text}.
      */
     private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
             Map.entry("", Set.of()),
             Map.entry("answers", Set.of("")),
+            Map.entry("text", Set.of("")),
             Map.entry("observer", Set.of()),
             Map.entry("observer.protocol", Set.of("observer")),
             Map.entry("observer.udp", Set.of("observer", "observer.protocol")),
@@ -403,7 +404,7 @@ class ArchitectureTest {
             for (String used : references.classes()) {
                 if (used.startsWith(BASE + ".")
                         && !packageOf(used).equals(packageOf(name))
-                        && !allowed.contains(packageOf(used).equals("answers") ? "" : packageOf(used))
+                        && !allowed.contains(packageOf(used).matches("answers|text") ? "" : packageOf(used))
                         && !isExcepted(used, name)) {
                     violations.add(name + " knows " + used);
                 }

@@ -5,6 +5,7 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.bytes.HmacSha256;
 import dev.liveset.codec.bytes.Seal;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ public final class PoolKeys {
                     throw invalid("The key file " + file + " is accessible to other users; set its mode to 600.");
                 }
             }
-            return parse(TextFile.read(file).lines(), "The key file " + file);
+            return parse(Utf8File.lines(file), "The key file " + file);
         } catch (UnsupportedOperationException e) {
             throw invalid(
                     "The key file " + file + " is on a file system without permissions; move it to one that has them.");

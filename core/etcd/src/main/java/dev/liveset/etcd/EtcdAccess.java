@@ -4,7 +4,7 @@ import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.NearestWord;
-import dev.liveset.codec.TextFile;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -163,7 +163,7 @@ public final class EtcdAccess {
             if (permissions.stream().anyMatch(permission -> !permission.name().startsWith("OWNER"))) {
                 throw invalid("The password file " + file + " is accessible to other users; set its mode to 600.");
             }
-            String password = TextFile.read(file).text().strip();
+            String password = Utf8File.text(file).strip();
             if (password.isEmpty() || password.contains("\n")) {
                 throw invalid("The password file " + file + " must have one line, the password.");
             }

@@ -1,7 +1,7 @@
 package dev.liveset.etcd;
 
 import dev.liveset.IoReason;
-import dev.liveset.codec.TextFile;
+import dev.liveset.text.Utf8File;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +99,7 @@ final class PemFiles {
     static PrivateKey privateKey(Path file) throws GeneralSecurityException {
         String text;
         try {
-            text = TextFile.read(file).text();
+            text = Utf8File.text(file);
         } catch (IOException e) {
             throw EtcdAccess.invalid("The private key " + file + " cannot be read: " + IoReason.of(e) + ".");
         }

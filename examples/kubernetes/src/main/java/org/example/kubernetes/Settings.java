@@ -41,7 +41,7 @@ record Settings(
 
     static Settings read(Path file) throws IOException {
         Properties lines = new Properties();
-        lines.load(new StringReader(Files.readString(file)));
+        lines.load(new StringReader(Files.readString(file).replace("\uFEFF", "")));
         UnaryOperator<String> value = key -> lines.getProperty(key, "").strip();
         Map<String, InetSocketAddress> hosts = new TreeMap<>();
         Set<String> removed = new TreeSet<>();

@@ -13,6 +13,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileStore;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
+import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.examples.CommandRun;
 import dev.liveset.examples.PoolOfOne;
 import dev.liveset.statefile.HostSection;
@@ -42,6 +43,31 @@ class FormatCommandTest {
         assertEquals(1, command.run("format", "--pool", pool.file.toString(), "--force"));
         assertTrue(command.err.toString().contains("'polcy'"), command.err::toString);
         assertTrue(command.err.toString().contains("'witnes'"), command.err::toString);
+    }
+
+    @Test
+    void shouldRefuseACommentAfterAValueUnlessTheHostHasRunWithIt() throws Exception {
+        PoolOfOne pool = new PoolOfOne(directory);
+        Path state = directory.resolve("state # local");
+        Files.writeString(pool.file, Files.readString(pool.file) + "\nstate-dir = " + state + "\n");
+        CommandRun command = new CommandRun();
+        assertEquals(1, command.run("format", "--pool", pool.file.toString(), "--force"));
+        assertTrue(command.err.toString().contains("a comment follows the value"), command.err::toString);
+        assertThrows(LivesetException.class, () -> HostCommand.check(pool.file));
+
+        Files.createFile(Files.createDirectory(state).resolve("incarnation"));
+        assertEquals(pool.statefile, HostCommand.check(pool.file).statefile());
+    }
+
+    @Test
+    void shouldAskForThePolicyOfAPoolInEtcd() throws Exception {
+        PoolOfOne pool = new PoolOfOne(directory);
+        Files.writeString(
+                pool.file,
+                Files.readString(pool.file).replaceFirst("(?m)^statefile *=.*", "statefile = etcd:http://127.0.0.1:1"));
+        CommandRun command = new CommandRun();
+        assertEquals(1, command.run("format", "--pool", pool.file.toString()));
+        assertTrue(command.err.toString().contains("Add 'policy = majority'"), command.err::toString);
     }
 
     @Test

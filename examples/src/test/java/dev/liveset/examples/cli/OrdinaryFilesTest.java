@@ -100,8 +100,10 @@ class OrdinaryFilesTest {
         }) {
             assertEquals(expected, answer("same.csv", same), same);
         }
-        assertEquals(expected, answer("same.csv", ("\uFEFF" + POOL).getBytes(StandardCharsets.UTF_16LE)));
-        assertEquals(expected, answer("same.csv", POOL.getBytes(Charset.forName("windows-1252"))));
+        for (String charset : new String[] {"UTF-16", "windows-1252"}) {
+            Path other = Files.write(Path.of(file("other.csv", "")), POOL.getBytes(Charset.forName(charset)));
+            refuses("not UTF-8 text", "whatif", other.toString());
+        }
     }
 
     @Test

@@ -1,6 +1,8 @@
 package dev.liveset.io;
 
+import dev.liveset.LivesetException;
 import dev.liveset.runtime.files.ProgramRun;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +45,12 @@ final class FenceDevice {
         if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(file)).endsWith("------")) {
             throw new IOException("other users have access to " + file + "; run chmod 600 on it");
         }
-        List<String> lines = Files.readAllLines(file);
+        List<String> lines;
+        try {
+            lines = Utf8File.lines(file);
+        } catch (LivesetException e) {
+            throw new IOException(e.getMessage().replaceFirst("\\.$", ""), e);
+        }
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             Matcher option = OPTION.matcher(line);

@@ -108,10 +108,13 @@ public final class UdpPoolObserver implements PoolObserver {
             throw new IOException("The key file " + file + " is larger than 1 MiB, which is the limit.");
         }
         List<byte[]> keys = new ArrayList<>();
-        for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
+        for (String line : new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\\R")) {
             String hex = line.replace("\uFEFF", "").strip();
             if (hex.isEmpty() || hex.startsWith("#")) {
                 continue;
+            }
+            if (hex.contains("\uFFFD") || hex.contains("\0")) {
+                throw new IOException("The key file " + file + " is not UTF-8 text. Save it as UTF-8.");
             }
             if (hex.equals("none")) {
                 keys.add(new byte[0]);

@@ -1,9 +1,9 @@
 package dev.liveset.daemon.cli;
 
-import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.setup.VmAdoption;
 import dev.liveset.daemon.support.LogOptions;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class VmCommand {
             throws IOException {
         List<String> request = new ArrayList<>(List.of("vm", "import-list", file.toString()));
         // A list of 10,000 VMs is larger than a file that is written by hand.
-        TextFile.read(file, 16 << 20, 1 << 20).lines().forEach(line -> request.add(line.replace('\t', ' ')));
+        Utf8File.lines(file, 16 << 20).forEach(line -> request.add(line.replace('\t', ' ')));
         Reply reply = host.withProgress(request);
         return host.printPlain(reply);
     }

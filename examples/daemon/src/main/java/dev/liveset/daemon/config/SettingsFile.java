@@ -2,8 +2,8 @@ package dev.liveset.daemon.config;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -49,9 +49,7 @@ public final class SettingsFile {
     /** Reads the file, and reports and skips each invalid entry. */
     public static SettingsFile read(Path file, Consumer<LivesetException> mistakes) throws IOException {
         SettingsFile settings = new SettingsFile(file);
-        TextFile text = TextFile.read(file);
-        text.caution().ifPresent(SettingsFile::caution);
-        settings.take(text.lines(), mistakes);
+        settings.take(Utf8File.lines(file), mistakes);
         return settings;
     }
 

@@ -13,6 +13,7 @@ import dev.liveset.daemon.cli.InterimProcess;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.HostNames;
 import dev.liveset.daemon.config.PoolFile;
+import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.daemon.output.Message;
@@ -33,6 +34,7 @@ import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.member.Member;
 import dev.liveset.replay.HostRecorder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -410,7 +412,9 @@ public final class HostCommand implements Callable<Integer> {
             require(pool, "--pool FILE, or --config FILE");
             require(id == null ? name : id, "--id UUID");
             require(stateDirectory, "--state-dir DIR");
-            return PoolFile.read(pool);
+            PoolFile file = PoolFile.read(pool);
+            requireNoComments(pool);
+            return file;
         }
         if (pool != null) {
             throw new ParameterException(spec.commandLine(), "The file of --config describes the pool; omit --pool.");
@@ -419,9 +423,21 @@ public final class HostCommand implements Callable<Integer> {
         HostFile file = HostFile.read(config, settings::take);
         settings.apply(spec.commandLine());
         stateDirectory = stateDirectory == null ? Path.of(StatePaths.DEFAULT_DIRECTORY) : stateDirectory;
+        requireNoComments(config);
         retry |= !settings.has("retry");
         plain |= !settings.has("plain");
         return file.pool();
+    }
+
+    /** A host that has run before may rely on such a value, comment included. */
+    private void requireNoComments(Path file) {
+        try {
+            if (!StatePaths.isUsed(stateDirectory)) {
+                SettingsFile.read(file).requireNoCommentAfterValue();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void require(Object value, String option) {

@@ -3,7 +3,6 @@ package dev.liveset.daemon.setup;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.HostFileParser;
 import dev.liveset.daemon.config.PoolFile;
@@ -11,6 +10,7 @@ import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.recovery.settings.Spellings;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ public final class Settings {
 
     /** Whether the file configures a host. The example that {@code liveset install} writes does not. */
     static boolean exist(Path file) throws IOException {
-        return Files.exists(file) && !TextFile.read(file).text().equals(HostFile.EXAMPLE);
+        return Files.exists(file) && !Utf8File.text(file).equals(HostFile.EXAMPLE);
     }
 
     /** Sets an entry. An empty value removes it. */

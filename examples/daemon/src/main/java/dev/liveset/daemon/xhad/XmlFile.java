@@ -3,8 +3,8 @@ package dev.liveset.daemon.xhad;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.support.SafeXml;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ final class XmlFile {
 
     private static String text(Path file) {
         try {
-            return TextFile.read(file, MAX_BYTES, MAX_BYTES).text();
+            return Utf8File.text(file, MAX_BYTES);
         } catch (IOException e) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,

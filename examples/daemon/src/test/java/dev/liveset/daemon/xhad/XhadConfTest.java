@@ -89,9 +89,13 @@ class XhadConfTest {
     void shouldReadWhatAnEditorOfWindowsSaved() throws IOException {
         String text = GOOD.replace("<common-config>", "<!-- Büro -->\r\n<common-config>");
         Path file = directory.resolve("xhad.conf");
+        Files.writeString(file, "\uFEFF" + text);
+        assertEquals(2, XhadConf.read(file, Mode.STRICT).pool().hostCount());
         for (String charset : new String[] {"windows-1252", "UTF-16"}) {
             Files.write(file, text.getBytes(Charset.forName(charset)));
-            assertEquals(2, XhadConf.read(file, Mode.STRICT).pool().hostCount(), charset);
+            String message = assertThrows(LivesetException.class, () -> XhadConf.read(file, Mode.STRICT))
+                    .getMessage();
+            assertTrue(message.contains("not UTF-8"), message);
         }
     }
 

@@ -3,11 +3,11 @@ package dev.liveset.tools.simulate;
 import dev.liveset.HostConfig;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
-import dev.liveset.codec.TextFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.sim.RunReport;
 import dev.liveset.sim.Scenario;
+import dev.liveset.text.Utf8File;
 import dev.liveset.tools.timeline.Incident;
 import dev.liveset.tools.timeline.SimLogParser;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class ScenarioFolder {
     static ScenarioFolder read(Path folder) {
         try {
             SettingsFile setup = SettingsFile.read(folder.resolve(SETUP));
-            List<String> timeline = TextFile.read(folder.resolve(TIMELINE)).lines();
+            List<String> timeline = Utf8File.lines(folder.resolve(TIMELINE));
             return new ScenarioFolder(Scenario.of(setup.values(), timeline, setup::place));
         } catch (IOException | IllegalArgumentException e) {
             throw new LivesetException(

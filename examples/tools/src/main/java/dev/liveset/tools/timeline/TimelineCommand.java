@@ -1,7 +1,7 @@
 package dev.liveset.tools.timeline;
 
-import dev.liveset.codec.TextFile;
 import dev.liveset.runtime.files.PrivateFiles;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class TimelineCommand implements Callable<Integer> {
-    private static final long MOST_BYTES = 64L << 20;
-    private static final int MOST_LINE_BYTES = 1 << 20;
+    private static final int MOST_BYTES = 64 << 20;
 
     @Parameters(index = "0", paramLabel = "LOG", description = "The log.")
     private Path log;
@@ -31,7 +30,7 @@ public final class TimelineCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<String> lines = TextFile.read(log, MOST_BYTES, MOST_LINE_BYTES).lines();
+        List<String> lines = Utf8File.lines(log, MOST_BYTES);
         Incident incident = HostLogParser.read(log.getFileName().toString(), lines);
         PrivateFiles.write(
                 page, IncidentPage.html("Timeline of " + incident.hosts().size() + " hosts", List.of(incident)));

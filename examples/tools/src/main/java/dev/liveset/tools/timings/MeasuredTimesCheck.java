@@ -7,7 +7,7 @@ import dev.liveset.MeasuredTimes;
 import dev.liveset.TimeHistogram;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
-import dev.liveset.codec.TextFile;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ final class MeasuredTimesCheck {
 
     private List<String> lines() {
         try {
-            return TextFile.read(file).lines();
+            return Utf8File.lines(file);
         } catch (IOException e) {
             throw new LivesetException(
                     Code.INVALID_CONFIG, "The file " + file + " cannot be read as text: " + IoReason.of(e) + ".", e);

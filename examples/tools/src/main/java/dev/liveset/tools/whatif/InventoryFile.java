@@ -3,8 +3,8 @@ package dev.liveset.tools.whatif;
 import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.codec.TextFile;
 import dev.liveset.failover.PlannerPool;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,13 +20,7 @@ import java.util.stream.Collectors;
 /** Reads the input files of {@code whatif}, and detects the format of each from its content. */
 final class InventoryFile {
 
-    /** JSON often comes as one line. */
-    private static final int MOST_LINE_BYTES = 64 << 20;
-
     private static final String HELP = "see 'liveset whatif --help' for the lists that can be read";
-
-    private static final int MOST_ROW_BYTES = 1 << 20;
-    private static final int MOST_POOL_BYTES = 16 << 20;
 
     /** A shell's prompt on XenServer begins as a list in JSON does. */
     private static final Pattern PROMPT = Pattern.compile("\\[[^\\]\\[{\"\\n]{1,200}][#$] ");
@@ -80,11 +74,8 @@ final class InventoryFile {
             throw invalid(name + " is an old or encrypted workbook; save it as .xlsx without a password.");
         }
         boolean json = name.toLowerCase(Locale.ROOT).endsWith(".json");
-        boolean row = name.toLowerCase(Locale.ROOT).endsWith(".csv");
         InputLimit.FILE_MIB.checkBytes(file.toFile().length());
-        String text =
-                unfenced(text(file, InputLimit.FILE_MIB.most() << 20, row ? MOST_ROW_BYTES : MOST_LINE_BYTES, cautions)
-                        .text());
+        String text = unfenced(text(file, Math.toIntExact(InputLimit.FILE_MIB.most() << 20)));
         if (text.isBlank()) {
             throw InputError.at(name, 1, 1, "an inventory, but the file is empty");
         }
@@ -161,23 +152,32 @@ final class InventoryFile {
     }
 
     /** Reads the lines of a batch. Its size is limited so that a few copies fit in memory. */
-    static List<String> pools(Path file, Warnings cautions) {
-        return text(file, Runtime.getRuntime().maxMemory() / 4, MOST_POOL_BYTES, cautions)
-                .lines();
+    static List<String> pools(Path file) {
+        try {
+            return Utf8File.lines(
+                    source(file), (int) Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30));
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
     }
 
-    private static TextFile text(Path file, long most, int mostLine, Warnings cautions) {
-        Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
+    private static String text(Path file, int mostBytes) {
         try {
-            TextFile text = TextFile.read(source, most, mostLine);
-            text.caution().ifPresent(cautions::add);
-            return text;
+            return Utf8File.text(source(file), mostBytes);
         } catch (IOException e) {
-            throw new LivesetException(
-                    Code.INVALID_CONFIG,
-                    "Cannot read " + file + " (" + IoReason.of(e) + "); name a file that can be read.",
-                    e);
+            throw unreadable(file, e);
         }
+    }
+
+    private static Path source(Path file) {
+        return file.toString().equals("-") ? Path.of("/dev/stdin") : file;
+    }
+
+    private static LivesetException unreadable(Path file, IOException e) {
+        return new LivesetException(
+                Code.INVALID_CONFIG,
+                "Cannot read " + file + " (" + IoReason.of(e) + "); name a file that can be read.",
+                e);
     }
 
     private static LivesetException invalid(String sentence) {

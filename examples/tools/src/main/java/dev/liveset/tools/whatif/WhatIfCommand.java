@@ -130,7 +130,7 @@ public final class WhatIfCommand implements Callable<Integer> {
         try (Progress progress = Progress.onTerminal(err)) {
             progress.begin("Reading");
             if (input.batch != null) {
-                List<String> pools = InventoryFile.pools(input.batch, cautions);
+                List<String> pools = InventoryFile.pools(input.batch);
                 progress.end();
                 warn();
                 if (!Progress.isTerminal(Progress.OUTPUT)) {

@@ -1,0 +1,2 @@
+/** Reads the files that people edit. */
+package dev.liveset.text;
