@@ -108,7 +108,7 @@ public final class UdpPoolObserver implements PoolObserver {
             throw new IOException("The key file " + file + " is larger than 1 MiB, which is the limit.");
         }
         List<byte[]> keys = new ArrayList<>();
-        for (String line : new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\\R")) {
+        for (String line : new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\\R", -1)) {
             String hex = line.replace("\uFEFF", "").strip();
             if (hex.isEmpty() || hex.startsWith("#")) {
                 continue;
