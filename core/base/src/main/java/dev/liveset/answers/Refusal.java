@@ -135,6 +135,10 @@ public enum Refusal {
             Reason.UNREACHABLE,
             "The host does not answer (%s). Check that Liveset runs there, and that this user may use its socket."),
     OTHER_POOL(Reason.UNREACHABLE, "No host of the pool '%s' answers, and one belongs to %s"),
+    MIXED_POOLS(
+            Reason.UNREACHABLE,
+            "The client's hosts belong to different pools, '%s' and '%s', so it gives no command. Create it with the "
+                    + "name of your pool, or with only that pool's hosts."),
     ANSWER_LOST(Reason.UNREACHABLE, "The host has not answered (%s). Check the pool before you repeat the command."),
     REPORTS_ENDED(Reason.UNREACHABLE, "The command remains in effect, but the host has stopped reporting on it.");
 

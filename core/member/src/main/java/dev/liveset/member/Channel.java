@@ -9,8 +9,10 @@ import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -49,12 +51,21 @@ final class Channel {
     private static final class OtherPool extends IOException {
         private static final long serialVersionUID = 1L;
 
+        private final String theirName;
+
+        OtherPool(String message, String theirName) {
+            super(message);
+            this.theirName = theirName;
+        }
+
         OtherPool(PoolIdentity ours, PoolIdentity theirs) {
-            super(Refusal.OTHER_POOL.of(
-                    ours.name(),
-                    ours.name().equals(theirs.name())
-                            ? "another pool of that name. If the statefile was formatted again, create a new client."
-                            : "the pool '" + theirs.name() + "'. Check the client's hosts."));
+            this(
+                    Refusal.OTHER_POOL.of(
+                            ours.name(),
+                            ours.name().equals(theirs.name())
+                                    ? "another pool of that name. If the statefile was formatted again, create a new client."
+                                    : "the pool '" + theirs.name() + "'. Check the client's hosts."),
+                    theirs.name());
         }
     }
 
@@ -215,11 +226,33 @@ final class Channel {
 
     /** Returns whether the host is in the liveset. Throws if it is silent, or belongs to another pool. */
     boolean probe(long deadlineNanos) throws IOException {
-        Line hello = ask(PROBE, lines -> lines.get(0), lines -> !lines.get(0).flag("out"), deadlineNanos);
+        return probe(deadlineNanos, hello -> !hello.flag("out"));
+    }
+
+    /** Returns the refusal of a command if the host belongs to another pool than those that have answered before. */
+    CompletableFuture<Optional<SocketClient.NotSent>> objection(long deadlineNanos) {
+        return CompletableFuture.supplyAsync(
+                () -> awaitObjection(deadlineNanos), task -> DaemonThreads.execute(wire, task));
+    }
+
+    private Optional<SocketClient.NotSent> awaitObjection(long deadlineNanos) {
+        try {
+            var unused = probe(deadlineNanos, any -> true);
+        } catch (IOException | LivesetException e) {
+            if ((e instanceof SocketClient.NotSent ? e.getCause() : e) instanceof OtherPool other) {
+                String why = Refusal.MIXED_POOLS.of(pool.get().name(), other.theirName);
+                return Optional.of(new SocketClient.NotSent(why, new OtherPool(why, other.theirName)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean probe(long deadlineNanos, Predicate<Line> settlesPool) throws IOException {
+        Line hello = ask(PROBE, lines -> lines.get(0), lines -> settlesPool.test(lines.get(0)), deadlineNanos);
         if (isOlder) {
             Checked last = checked;
             if (last == null || !last.holdsFor(hello)) {
-                checkNameInView(!hello.flag("out"), deadlineNanos);
+                checkNameInView(settlesPool.test(hello), deadlineNanos);
                 isOlder = true;
             }
             checked = new Checked(hello, System.nanoTime());
