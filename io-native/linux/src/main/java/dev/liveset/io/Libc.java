@@ -99,6 +99,8 @@ final class Libc {
 
     static native long mmap(long address, long length, int protection, int flags, int fd, long offset);
 
+    static native long mremap(long address, long length, long newLength, int flags, long newAddress);
+
     static native int munmap(long address, long length);
 
     static native int mlockall(int flags);

@@ -75,6 +75,8 @@ public final class LinuxHost {
      *   <li>a statefile that may be a block device or a file;
      *   <li>real-time priority for its agent. The whole process is locked in RAM, and is among the last to be killed when
      *       memory runs out; see {@link ProcessCare};
+     *   <li>protection against a stall of {@code /tmp}: the JVM's counters move from their file there into memory, so
+     *       {@code jstat} shows no new values;
      *   <li>protection against an update of Java and a full disk, which sets two system properties; see
      *       {@link JavaInstallation}.
      * </ul>
@@ -84,7 +86,7 @@ public final class LinuxHost {
     public Member.Builder member() {
         JavaInstallation.outliveUpdates();
         JavaInstallation.keepNativeLibraryIn(directory);
-        JvmCounters.warning().ifPresent(LinuxHost::log);
+        JvmCounters.moveToMemory().ifPresent(warnings);
         BootClock clock = new BootClock();
         Set<String> warned = ConcurrentHashMap.newKeySet();
         return Member.builder()
