@@ -3,12 +3,15 @@ package dev.liveset.contract;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.HostConfig;
 import dev.liveset.VmId;
+import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmMove;
@@ -34,14 +37,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What Liveset expects of a hypervisor, as tests: inherit them and supply the hypervisor of a host on which none of your VMs
- * runs. The last three methods are for what a hypervisor may leave out; tests that need them are skipped without.
+ * runs. A test is skipped only for an ability that the hypervisor lacks. If it overrides {@code look}, supply
+ * {@link #endings}; if it moves running VMs, supply {@link #neighbour} and {@link #unreachable}.
  */
 @Timeout(300)
 public abstract class HypervisorContract {
     private static final Permit PERMIT = new Permit(64, 1, 0, 1);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(6);
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
-    /** The hypervisor under test; the same one throughout a test. */
+    /** The hypervisor under test; it has the same VMs throughout a test. */
     protected abstract Hypervisor hypervisor() throws Exception;
 
     /** Three VMs that it can start, all at the same time. */
@@ -50,7 +55,18 @@ public abstract class HypervisorContract {
     /** A VM whose start fails. */
     protected abstract VmRecord brokenVm() throws Exception;
 
-    /** For each way to end that {@link Hypervisor#look} tells, something outside that ends a running VM in that way. */
+    /**
+     * A new hypervisor for the same host, as the next process would create it. The test does not use the first one
+     * afterwards. The default is right if {@link #hypervisor} creates a new object at each call.
+     */
+    protected Hypervisor successor() throws Exception {
+        return hypervisor();
+    }
+
+    /**
+     * For each way to end that {@link Hypervisor#look} tells, something outside that ends a running VM in that way. If it
+     * tells none, give one for {@link VmState#GONE}.
+     */
     protected Map<VmState, Ending> endings() throws Exception {
         return Map.of();
     }
@@ -118,6 +134,48 @@ public abstract class HypervisorContract {
         assertDoesNotThrow(() -> hypervisor().stop(order), "it does not run any more");
     }
 
+    /** The pool starts the VM on another host as soon as a shutdown has succeeded. */
+    @ParameterizedTest
+    @EnumSource(names = {"SHUTDOWN", "MOVE"})
+    void shouldHaveNothingRunningAfterAShutdownThatSucceeded(Reason reason) throws Exception {
+        VmRecord vm = vms().get(0);
+        VmStop order = new VmStop(vm.vm(), PERMIT, reason, null, Duration.ofSeconds(8));
+        hypervisor().start(vm, PERMIT);
+        try {
+            if (!hypervisor().shutDown(order, SHUTDOWN_TIMEOUT)) {
+                hypervisor().stop(order);
+            }
+            assertFalse(runs(vm), "shutDown must wait until the guest has ended");
+            assertFalse(state(hypervisor(), vm).isHere(), "shutDown must wait until the guest has ended");
+            assertTrue(hypervisor().shutDown(order, SHUTDOWN_TIMEOUT), "a VM that does not run has shut down");
+        } finally {
+            hypervisor().stop(vm.vm(), PERMIT);
+        }
+    }
+
+    /** VMs outlive a restart of the host's process. One that the next process misses is started a second time. */
+    @Test
+    void shouldListAndStopTheVmsOfAnEarlierProcess() throws Exception {
+        VmRecord vm = vms().get(0);
+        Hypervisor earlier = hypervisor();
+        earlier.start(vm, PERMIT);
+        Hypervisor next = successor();
+        try {
+            assertNotSame(earlier, next, "override successor(), and return a new hypervisor for the same host");
+            assertTrue(next.running().contains(vm.vm()), "a VM of an earlier process is not listed");
+            assertEquals(VmState.RUNNING, state(next, vm), "a VM of an earlier process is not listed");
+        } finally {
+            next.stop(vm.vm(), PERMIT);
+        }
+        assertFalse(next.running().contains(vm.vm()), "a VM of an earlier process is not stopped");
+    }
+
+    @Test
+    void shouldPassOnEveryCallIfItWrapsAnother() throws Exception {
+        Hypervisor hypervisor = hypervisor();
+        assertDoesNotThrow(() -> ForwardingHypervisor.requireComplete(hypervisor));
+    }
+
     @Test
     void shouldHaveNothingRunningAfterAStartThatThrew() throws Exception {
         VmRecord broken = brokenVm();
@@ -167,7 +225,9 @@ public abstract class HypervisorContract {
 
     @Test
     void shouldTellHowAVmEnded() throws Exception {
-        assumeTrue(!endings().isEmpty(), "this hypervisor does not tell how VMs end");
+        boolean looks = hypervisor().getClass().getMethod("look").getDeclaringClass() != Hypervisor.class;
+        assumeTrue(looks || !endings().isEmpty(), "this hypervisor does not tell how VMs end");
+        assertFalse(endings().isEmpty(), "the hypervisor overrides look, so override endings()");
         VmRecord vm = vms().get(0);
         for (Map.Entry<VmState, Ending> ending : endings().entrySet()) {
             hypervisor().start(vm, PERMIT);
@@ -184,8 +244,9 @@ public abstract class HypervisorContract {
 
     @Test
     void shouldMoveARunningVm() throws Exception {
+        assumeTrue(hypervisor().movesRunningVms(), "this hypervisor moves no running VMs");
         Neighbour there = neighbour();
-        assumeTrue(there != null && hypervisor().movesRunningVms(), "this hypervisor moves no running VMs");
+        assertNotNull(there, "the hypervisor moves running VMs, so override neighbour()");
         VmRecord vm = vms().get(0);
         hypervisor().start(vm, PERMIT);
         hypervisor().move(new VmMove(vm, PERMIT, there.host(), WITHIN));
@@ -200,8 +261,9 @@ public abstract class HypervisorContract {
 
     @Test
     void shouldStillRunAVmThatCouldNotBeMoved() throws Exception {
+        assumeTrue(hypervisor().movesRunningVms(), "this hypervisor moves no running VMs");
         HostConfig nowhere = unreachable();
-        assumeTrue(nowhere != null && hypervisor().movesRunningVms(), "this hypervisor moves no running VMs");
+        assertNotNull(nowhere, "the hypervisor moves running VMs, so override unreachable()");
         VmRecord vm = vms().get(0);
         hypervisor().start(vm, PERMIT);
         VmMove order = new VmMove(vm, PERMIT, nowhere, WITHIN);

@@ -7,14 +7,14 @@ import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The least that an embedder has to write: VMs that are entries of a set. */
 final class MemoryHypervisor implements Hypervisor {
     private final long memoryMib;
-    private final Set<VmId> running = ConcurrentHashMap.newKeySet();
+    private final Set<VmId> running;
 
-    MemoryHypervisor(long memoryMib) {
+    MemoryHypervisor(long memoryMib, Set<VmId> running) {
+        this.running = running;
         this.memoryMib = memoryMib;
     }
 

@@ -4,9 +4,11 @@ import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 class MemoryHypervisorTest extends HypervisorContract {
-    private final Hypervisor hypervisor = new MemoryHypervisor(1024);
+    private final Set<VmId> running = ConcurrentHashMap.newKeySet();
 
     private static VmRecord vm(int number, long memoryMib) {
         return VmRecord.agile(new VmId(1, number), "vm" + number, memoryMib, VmRecord.Protection.RESTART);
@@ -14,7 +16,7 @@ class MemoryHypervisorTest extends HypervisorContract {
 
     @Override
     protected Hypervisor hypervisor() {
-        return hypervisor;
+        return new MemoryHypervisor(1024, running);
     }
 
     @Override

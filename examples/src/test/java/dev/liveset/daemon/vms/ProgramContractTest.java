@@ -30,7 +30,18 @@ class ProgramContractTest extends HypervisorContract {
                 exec sleep 1000
                 """);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        hypervisor = new ProgramHypervisor(program, "h1", directory.resolve("run"), START_NANOS, new VmLauncher(true));
+        hypervisor = open();
+    }
+
+    private Hypervisor open() {
+        return new ProgramHypervisor(
+                directory.resolve("program"), "h1", directory.resolve("run"), START_NANOS, new VmLauncher(true));
+    }
+
+    @Override
+    protected Hypervisor successor() throws IOException {
+        Files.delete(directory.resolve("run/lock")); // Only the end of this process would release it.
+        return open();
     }
 
     @AfterEach

@@ -76,6 +76,16 @@ class LibvirtHypervisorTest extends HypervisorContract {
     }
 
     @Override
+    protected Hypervisor successor() {
+        hypervisor.close();
+        hypervisor = LibvirtHypervisor.builder(definitions)
+                .uri(TestDriver.URI)
+                .warnings(warning -> {})
+                .build();
+        return hypervisor;
+    }
+
+    @Override
     protected List<VmRecord> vms() throws IOException {
         return List.of(driver.vm(1), driver.vm(2), driver.vm(3));
     }
