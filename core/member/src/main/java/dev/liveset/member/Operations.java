@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.settings.UpdateNote;
 import dev.liveset.runtime.VmOrder;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,8 @@ interface Operations {
     CompletableFuture<CommandResult> rebalance(RebalancePlan plan);
 
     CompletableFuture<CommandResult> pauseRebalancing();
+
+    CompletableFuture<CommandResult> noteUpdate(UpdateNote note);
 
     CompletableFuture<String> export();
 

@@ -76,6 +76,11 @@ final class RecordedCommands {
         return submit(command, commands::submitAndRead, RecordedCommands::shown);
     }
 
+    /** Like {@link #submitAndRead}, for a note that is written too often for the journal. */
+    CompletableFuture<CommandResult> submitNote(PoolCommand command) {
+        return new Tasks(world).publish(commands.submitAndRead(command).thenApply(RecordedCommands::shown));
+    }
+
     private static CommandResult shown(CommandResult result) {
         return isUnchanged(result) ? CommandResult.OK : result;
     }

@@ -11,6 +11,7 @@ import dev.liveset.member.control.Line;
 import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.settings.UpdateNote;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ final class ViewText {
                 .flag("ha", pool.haEnabled())
                 .flag("off", pool.isOff())
                 .with("tolerate", pool.failuresToTolerate())
+                .unless(UpdateNote.NONE.text(), "update", pool.update().text())
                 .unless(-1, "tolerated", view.failuresTolerated().orElse(-1))
                 .with("tolerates-rack", view.toleratesRackLoss().orElse(null))
                 .with("rack-loss", view.explainRackLoss().orElse(null))
@@ -83,6 +85,7 @@ final class ViewText {
                 .unless(-1, "heartbeat-age", host.heartbeatAgeMillis())
                 .unless(-1, "statefile-age", host.statefileAgeMillis())
                 .flag("supports-maintenance", host.supportsMaintenance())
+                .all("other-guest", host.otherGuests())
                 .build();
     }
 
@@ -109,7 +112,8 @@ final class ViewText {
                 line.number("memory", -1),
                 line.integer("heartbeat-age", -1),
                 line.integer("statefile-age", -1),
-                line.flag("supports-maintenance"));
+                line.flag("supports-maintenance"),
+                line.all("other-guest").stream().map(UUID::fromString).toList());
     }
 
     private static Line write(VmView vm) {
@@ -200,7 +204,8 @@ final class ViewText {
                 pool.flag("liveset-only"),
                 pool.flag("ha"),
                 pool.flag("off"),
-                pool.integer("tolerate", 0));
+                pool.integer("tolerate", 0),
+                UpdateNote.parse(pool.text("update")).orElse(UpdateNote.NONE));
         Received explanations = new Received(
                 new Lazy<>(() -> config(facts.name(), hosts)),
                 pool.pairs("setting"),

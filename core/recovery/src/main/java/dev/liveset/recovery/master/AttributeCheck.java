@@ -12,6 +12,7 @@ import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.settings.UpdateNote;
 
 /** Decides whether the master may store {@link Attributes}: every host must know them, and the table must still fit. */
 final class AttributeCheck {
@@ -32,6 +33,9 @@ final class AttributeCheck {
      * @param addsVm whether the same command adds a VM record
      */
     String refusal(Attribute.Scope scope, Attributes before, Attributes after, boolean addsVm, RecoveryView view) {
+        if (scope == Attribute.Scope.POOL && !UpdateNote.in(after).mayReplace(UpdateNote.in(before))) {
+            return "Another update has begun meanwhile.";
+        }
         for (String key : after.keys()) {
             Attribute attribute =
                     Attribute.named(key).filter(known -> known.scope() == scope).orElse(null);
@@ -39,6 +43,7 @@ final class AttributeCheck {
                     || scope == Attribute.Scope.VM && key.equals(Attributes.UNMIRRORED)
                     || scope == Attribute.Scope.VM && key.equals(Attributes.ANYWAY)
                     || scope == Attribute.Scope.POOL && key.equals(AutoMoves.PAUSE_NOTE)
+                    || scope == Attribute.Scope.POOL && key.equals(UpdateNote.KEY)
                     || Attributes.settingKeys(scope).contains(key);
             if (!isKnown && !before.keys().contains(key)) {
                 return "The master does not know the setting '" + key + "'; "

@@ -1,0 +1,201 @@
+package dev.liveset.member;
+
+import dev.liveset.HostSet;
+import dev.liveset.Words;
+import dev.liveset.recovery.settings.UpdateNote;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/** Decides whether a rolling update may go on: no host has failed, and none that it has updated is worse than before. */
+final class UpdateGuard {
+    /** The reasons of a VM that is down, and that no host's return will bring up. */
+    private static final Set<Problem.Code> FAILED_STARTS = Set.of(
+            Problem.Code.VM_START_FAILED,
+            Problem.Code.VM_START_FAILING,
+            Problem.Code.VM_KEEPS_ENDING,
+            Problem.Code.VM_DISK_LOCKED);
+
+    /** A check that a host fails, for one VM or, without a VM, for all. */
+    private record Fault(String what, UUID vm) {}
+
+    /** A host before its turn. A VM that was added later says nothing about the patch. */
+    private record Baseline(Set<Fault> faults, Set<UUID> vms) {
+        boolean lacks(Fault fault) {
+            return !faults.contains(fault) && (fault.vm == null || vms.contains(fault.vm));
+        }
+    }
+
+    private final ToLongFunction<UUID> incarnations;
+
+    /** The hosts that must stay online, with their incarnations, which are 0 if unknown. */
+    private final Map<UUID, Long> expected = new LinkedHashMap<>();
+
+    private final Map<UUID, Baseline> baselines = new HashMap<>();
+
+    /** The hosts that an earlier run has begun. Its note has only the number of their faults. */
+    private final long inherited;
+
+    private final int inheritedFaults;
+
+    /** @param resumed the note of the update that this run resumes */
+    UpdateGuard(PoolView view, UpdateNote resumed, ToLongFunction<UUID> incarnations) {
+        this.incarnations = incarnations;
+        inherited = resumed.done() | (resumed.step() == UpdateNote.Step.UNTOUCHED ? 0 : HostSet.of(resumed.host()));
+        inheritedFaults = resumed.faults();
+        for (HostView host : view.hosts()) {
+            boolean isDone = HostSet.contains(resumed.done(), host.index());
+            boolean isCurrent = !isDone && HostSet.contains(inherited, host.index());
+            if (!isCurrent && !host.isInMaintenance() && (isDone || host.isLive() && !host.isTakenOut())) {
+                expect(host.id());
+            }
+        }
+    }
+
+    void expect(UUID host) {
+        expected.put(host, incarnations.applyAsLong(host));
+    }
+
+    void onTurn(HostView host, PoolView view) {
+        expected.remove(host.id());
+        if (!HostSet.contains(inherited, host.index())) {
+            baselines.put(
+                    host.id(),
+                    new Baseline(
+                            Set.copyOf(faults(host, view)),
+                            view.vms().stream().map(VmView::id).collect(Collectors.toSet())));
+        }
+    }
+
+    int faultsBefore() {
+        return inheritedFaults
+                + baselines.values().stream()
+                        .mapToInt(before -> before.faults.size())
+                        .sum();
+    }
+
+    /** Whether something is open that ends within seconds. A VM that keeps failing looks sound during each attempt. */
+    static boolean isUnsettled(PoolView view) {
+        return !view.isStale()
+                && view.vms().stream()
+                        .anyMatch(vm -> vm.state() == VmView.State.UNKNOWN
+                                || vm.state() == VmView.State.STARTING
+                                        && vm.whyNotRunning().isEmpty());
+    }
+
+    /** Whether a host is silent, and may yet answer. */
+    boolean isInDoubt(PoolView view) {
+        return expected(view).stream().anyMatch(host -> host.state() == HostView.State.NOT_RESPONDING);
+    }
+
+    /** The quick check, for use during a wait. */
+    Optional<String> lostHosts(PoolView view) {
+        return hosts(view, "are no longer online", host -> !host.isLive() || host.isTakenOut());
+    }
+
+    /** @param left the hosts whose return the update would still wait for */
+    Optional<String> objection(PoolView view, List<UUID> left) {
+        return lostHosts(view)
+                .or(() -> hosts(view, "are not responding", host -> host.state() != HostView.State.ONLINE))
+                .or(() -> hosts(view, "have restarted during the update", this::hasRestarted))
+                .or(() -> newFaults(view))
+                .or(() -> failingVms(view, left));
+    }
+
+    private List<HostView> expected(PoolView view) {
+        return view.isStale()
+                ? List.of()
+                : view.hosts().stream()
+                        .filter(host -> expected.containsKey(host.id()))
+                        .toList();
+    }
+
+    private Optional<String> hosts(PoolView view, String what, Predicate<HostView> hasFailed) {
+        List<String> names =
+                expected(view).stream().filter(hasFailed).map(HostView::name).toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("These hosts " + what + ": " + Words.few(names) + ". Find out why before you resume.");
+    }
+
+    private boolean hasRestarted(HostView host) {
+        long before = expected.get(host.id());
+        return before > 0 && incarnations.applyAsLong(host.id()) > before;
+    }
+
+    private Optional<String> newFaults(PoolView view) {
+        List<String> found = new ArrayList<>();
+        List<String> ofEarlierRuns = new ArrayList<>();
+        int count = 0;
+        for (HostView host : expected(view)) {
+            Baseline before = baselines.get(host.id());
+            if (before != null) {
+                describe(host, faults(host, view).stream().filter(before::lacks).toList(), view, found);
+            } else if (HostSet.contains(inherited, host.index())) {
+                List<Fault> faults = faults(host, view);
+                count += faults.size();
+                describe(host, faults, view, ofEarlierRuns);
+            }
+        }
+        found.addAll(count > inheritedFaults ? ofEarlierRuns : List.of());
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Since its update, " + String.join("; ", found) + ". Repair that before you resume.");
+    }
+
+    private static void describe(HostView host, List<Fault> faults, PoolView view, List<String> clauses) {
+        Map<String, List<String>> byKind = new LinkedHashMap<>();
+        for (Fault fault : faults) {
+            List<String> vms = byKind.computeIfAbsent(fault.what, any -> new ArrayList<>());
+            Optional.ofNullable(fault.vm).flatMap(view::vm).ifPresent(vm -> vms.add(vm.name()));
+        }
+        byKind.forEach((what, vms) -> clauses.add((host.name() + " " + what + " " + Words.few(vms)).strip()));
+    }
+
+    private static List<Fault> faults(HostView host, PoolView view) {
+        List<Fault> faults = new ArrayList<>();
+        if (host.isDegraded()) {
+            faults.add(new Fault("fails its health check", null));
+        }
+        if (view.problems().stream()
+                .anyMatch(problem -> problem.code() == Problem.Code.HOST_HYPERVISOR_SILENT
+                        && problem.host().equals(Optional.of(host.id())))) {
+            faults.add(new Fault("has a hypervisor that does not respond", null));
+        }
+        for (VmView vm : view.vms()) {
+            if (vm.unfitHosts().contains(host)) {
+                faults.add(new Fault("fails the start check of", vm.id()));
+            }
+            if (vm.hostIndex() == host.index() && isDownFor(vm, Set.of(Problem.Code.VM_DISK_LOST))) {
+                faults.add(new Fault("cannot reach the disks of", vm.id()));
+            }
+        }
+        return faults;
+    }
+
+    private static Optional<String> failingVms(PoolView view, List<UUID> hosts) {
+        List<String> names = view.vms().stream()
+                .filter(vm -> !view.isStale()
+                        && vm.shouldRun()
+                        && isDownFor(vm, FAILED_STARTS)
+                        && vm.allowedHosts().stream().map(HostView::id).anyMatch(hosts::contains))
+                .map(VmView::name)
+                .toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("These VMs should run but fail to start, and the return of a host would wait for them: "
+                        + Words.few(names) + ". Repair them, or stop them.");
+    }
+
+    private static boolean isDownFor(VmView vm, Set<Problem.Code> reasons) {
+        return vm.whyNotRunning().filter(why -> reasons.contains(why.code())).isPresent();
+    }
+}

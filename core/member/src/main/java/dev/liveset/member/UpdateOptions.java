@@ -1,0 +1,16 @@
+package dev.liveset.member;
+
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** What the caller has chosen for a {@link RollingUpdate}, which documents the fields. */
+final class UpdateOptions {
+    List<UUID> hosts = List.of();
+    String name = "";
+    boolean anyway;
+    boolean reboots = true;
+    boolean stopsOtherGuests;
+    Consumer<UpdatePlan> onPlan = plan -> {};
+    Consumer<UpdateProgress> onProgress = progress -> {};
+}
