@@ -108,6 +108,22 @@ class EditionVoteTest {
     }
 
     @Test
+    void shouldSwitchInAnUnsettledLivesetOnlyIfNoMemberIsArmed() {
+        cycle();
+        words[1] = new PoolWord(0, first, null, 0);
+        words[2] = words[1];
+        cycles();
+        snapshot.section[0].proposedLiveset = 0b011;
+        cycle();
+        assertTrue(vote.isDue());
+
+        snapshot.section[1].watchdogTimeoutMillis = 16_000;
+        cycle();
+
+        assertFalse(vote.isDue());
+    }
+
+    @Test
     void shouldRefuseARestartThatADeadHostWouldBlock() {
         cycle();
         assertNull(vote.refusalOfRestart(first, 0b011));

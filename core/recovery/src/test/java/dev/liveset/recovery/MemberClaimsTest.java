@@ -182,6 +182,21 @@ class MemberClaimsTest {
         assertTrue(fixture.recovery.listedNanos() > before);
     }
 
+    /** Without the claim, the master would start the VM elsewhere while this host's start may still succeed. */
+    @Test
+    void shouldKeepTheClaimOfAStartInProgressWhenItLeaves() {
+        RecoveryFixture fixture = RecoveryFixture.online(1, 3, RecoveryRules.ALL);
+        follow(fixture, 1, VM.withAssignment(HERE));
+        assertEquals(1, fixture.starts.size());
+
+        fixture.view.online = false;
+        fixture.view.leaves = true;
+        fixture.pass(1000);
+
+        assertEquals(List.of(), fixture.own.answers());
+        assertEquals(ClaimState.CLAIMED, claim(fixture).state());
+    }
+
     @Test
     void shouldCompareBothHalvesOfABootId() {
         Manifest manifest = new Manifest(1, 9, 7, 3, 4, false, 0, EPOCH, 4096, List.of(), List.of());
