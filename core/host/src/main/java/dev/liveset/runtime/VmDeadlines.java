@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
  * @param start the timeout for starting a VM. If a start throws an exception, the pool assumes that the VM may still
  *     come up until the start timeout has passed.
  * @param stop the timeout for stopping a VM, including the time that the guest gets to shut down
- * @param move the timeout for a live migration
+ * @param move the timeout for a live migration, for each 64 GiB of the VM's memory or part of that. A VM's
+ *     {@link dev.liveset.recovery.Attribute#MIGRATION_TIMEOUT} replaces it.
  */
 @NullMarked
 public record VmDeadlines(Duration look, Duration start, Duration stop, Duration move) {

@@ -44,7 +44,9 @@ public enum Attribute {
     ADMISSION_CONTROL(
             "admission-control", Scope.POOL, Type.FLAG, "Whether to refuse changes that use up failover capacity."),
     /** Whether every VM stays down after its guest has halted, whatever its own setting says. */
-    HALTED_STAY_DOWN("halted-stay-down", Scope.POOL, Type.FLAG, "Whether every VM stays down if its guest halts.");
+    HALTED_STAY_DOWN("halted-stay-down", Scope.POOL, Type.FLAG, "Whether every VM stays down if its guest halts."),
+    /** How long a live migration of the VM may take before it is aborted. */
+    MIGRATION_TIMEOUT("migration-timeout", Scope.VM, Type.TIME, "How long a live migration may take.");
 
     /** What an attribute belongs to. */
     public enum Scope {

@@ -20,6 +20,7 @@ import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
+import dev.liveset.recovery.moves.Moves;
 import dev.liveset.runtime.Monitoring;
 import dev.liveset.runtime.PoolOrders;
 import java.io.IOException;
@@ -200,6 +201,19 @@ class VmCareTest {
                 CommandResult.OK,
                 pool.await(pool.member("h1").operations().stop(db.uuid()).done()));
         assertEquals(Duration.ofMinutes(15), shutdowns.get(1));
+    }
+
+    @Test
+    void aMigrationGetsTimeForItsMemoryOrElseTheVmsOwnTimeout() {
+        VmRecord small = VmRecord.agile(db, "db", 64 * 1024, VmRecord.Protection.RESTART);
+        VmRecord large = VmRecord.agile(db, "db", 129 * 1024, VmRecord.Protection.RESTART);
+        Duration usual = Duration.ofMinutes(30);
+
+        assertEquals(usual, Moves.timeLimit(usual, small));
+        assertEquals(Duration.ofMinutes(90), Moves.timeLimit(usual, large));
+        assertEquals(
+                Duration.ofMinutes(200),
+                Moves.timeLimit(usual, large.withAttributes(new Attributes("migration-timeout=180min"))));
     }
 
     @Test

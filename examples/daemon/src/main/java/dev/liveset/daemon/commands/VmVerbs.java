@@ -24,6 +24,7 @@ import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.moves.Moves;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -222,8 +223,15 @@ public final class VmVerbs {
         return each(
                 call,
                 vms,
-                vm -> follow(call, vm, call.pool().migrate(vm.id(), to.id()), MOVE_LIMIT),
+                vm -> follow(call, vm, call.pool().migrate(vm.id(), to.id()), moveLimit(vm)),
                 (vm, result) -> call.worded(result, running(call, vm, begun), toMigrate(vm, to)));
+    }
+
+    /** The migration may first have to wait for its turn. */
+    private static Duration moveLimit(VmView vm) {
+        String timeout = vm.spec().attributes().get(Attribute.MIGRATION_TIMEOUT);
+        return MOVE_LIMIT.plus(Moves.timeLimit(
+                MOVE_LIMIT, vm.memoryMib(), Optional.ofNullable(timeout).map(Amounts::time)));
     }
 
     private static String toMigrate(VmView vm, HostView to) {
