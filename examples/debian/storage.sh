@@ -1,4 +1,4 @@
-# The steps in which the storage fails for all hosts.
+# The steps about the NFS mount, and those in which the storage fails for all hosts.
 
 # usage: pause SECONDS WHAT
 pause() {
@@ -42,35 +42,36 @@ step_blackout() {
     expect 1 "${HOSTS[@]}"
 }
 
-# The same share once more, with NFSv4 and its locks. The server's lease is 20 s.
-step_nfs4_power_cut() {
-    together on "mountpoint -q /srv/nfs4 || { mkdir -p /srv/nfs4 && mount -o vers=4.1,hard nas:/export/pool /srv/nfs4 &&
-        echo 'nas:/export/pool /srv/nfs4 nfs vers=4.1,hard,bg,x-systemd.before=liveset.service,x-systemd.before=libvirtd.service 0 0' >>/etc/fstab && sync; }"
-    if [[ ! -e $RUN/nfs/db4.img ]]; then
-        make_guest db4 /srv/nfs4
-        on alpha "liveset vm stop db1 && virsh define /srv/nfs/db4.xml && virsh start db4 && liveset vm protect db4"
-    fi
-    await "db4 runs" .5 has_passed db4 boots 0
-    await_healthy alpha
-    cut_power db4
+# The other choice of "Disk locks on NFS".
+step_use_nolock() {
+    together on "umount /srv/nfs && sed -i 's/vers=4.1,hard/vers=3,hard,nolock/' /etc/fstab && mount /srv/nfs && sync"
+}
+
+# A program on another host cannot write to the running guest's image.
+step_image_locks() {
+    watch_guest db1
+    on "$other" "qemu-img resize -f raw /srv/nfs/db1.img +1M 2>&1 | grep 'Failed to get .* lock'"
+    expect 0
+    expect_stayed
 }
 
 # usage: measure_outage FUNCTION   Says whether the guest writes again. Only a reset or a second writer is a failure.
 measure_outage() {
     local began ticks
-    watch_guest db4
+    watch_guest db1
     "$1"
-    began=$SECONDS ticks=$(counter db4 ticks)
-    until has_passed db4 ticks "$((ticks + 1))" || ((SECONDS - began > 120)); do sleep .5; done
-    if has_passed db4 ticks "$((ticks + 1))" && (($(counter db4 boots) == guest_boots)); then
+    began=$SECONDS ticks=$(counter db1 ticks)
+    until has_passed db1 ticks "$((ticks + 1))" || ((SECONDS - began > 120)); do sleep .5; done
+    if has_passed db1 ticks "$((ticks + 1))" && (($(counter db1 boots) == guest_boots)); then
         say "MEASURED: with NFSv4, the guest survives $1, and writes again after $((SECONDS - began)) s"
     else
         say "MEASURED: with NFSv4, the guest does not survive $1"
-        on "$home" "virsh domstate --reason db4; virsh domblkerror db4; dmesg | grep -i nfs | tail -3"
+        on "$home" "virsh domstate --reason db1; virsh domblkerror db1; dmesg | grep -i nfs | tail -3"
     fi
     expect_no_harm
 }
 
+# The server's lease is 20 s.
 step_nfs4_outages() {
     measure_outage restart_nfs_server
     measure_outage restart_storage_switch

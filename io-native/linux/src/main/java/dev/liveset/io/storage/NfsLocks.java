@@ -18,12 +18,16 @@ final class NfsLocks {
 
     private NfsLocks() {}
 
-    /** Before version 4, locks have no lease. QEMU takes POSIX locks, so {@code local_lock=flock} does not help. */
+    /** Before version 4, locks have no lease. */
     static boolean lastUntilReboot(MountTable.Entry mount) {
+        return mount.type().equals("nfs") && !hasLease(mount) && !areLocal(mount);
+    }
+
+    /** Whether the server never learns of a lock. QEMU takes POSIX locks, so {@code local_lock=flock} does not count. */
+    static boolean areLocal(MountTable.Entry mount) {
         return mount.type().equals("nfs")
                 && !hasLease(mount)
-                && !mount.options().contains("nolock")
-                && !Set.of("all", "posix").contains(mount.option("local_lock"));
+                && (mount.options().contains("nolock") || Set.of("all", "posix").contains(mount.option("local_lock")));
     }
 
     static boolean hasLease(MountTable.Entry mount) {
