@@ -16,6 +16,12 @@ class BrokenMigrationIT extends OperatorStory {
     private static final String TAKE_BACK =
             "printf '#!/bin/sh\\n[ \"$1 $2\" != \"%s stopped\" ] || chown root %s\\n' >/etc/libvirt/hooks/qemu.d/owner && chmod +x /etc/libvirt/hooks/qemu.d/owner";
 
+    /** These stories suspend the destination's libvirtd, and the memory must still arrive. */
+    @Override
+    void configure() {
+        pair.bypassTunnel();
+    }
+
     @Test
     void shouldKeepTheDestinationOfThePoolsMigration() throws Exception {
         assertSurvives("pooled", "liveset vm migrate pooled h2");

@@ -64,6 +64,7 @@ final class DaemonPair implements AutoCloseable {
 
     private final Map<String, Process> power = new HashMap<>();
     private final Map<String, UUID> boots = new HashMap<>();
+    private boolean isTunnelled;
 
     /** Thrown if something that should happen does not. */
     static final class StuckException extends Exception {
@@ -82,6 +83,7 @@ final class DaemonPair implements AutoCloseable {
     /** For the few stories that need more than two machines. */
     DaemonPair(Path directory, String jar, List<String> hosts) throws IOException {
         this.hosts = hosts;
+        isTunnelled = jar.isEmpty(); // 0.7.0 would look the machines' names up.
         this.directory = directory;
         machines = new LibvirtMachines(directory);
         libvirtLog = new LibvirtLog(directory);
@@ -106,8 +108,15 @@ final class DaemonPair implements AutoCloseable {
                 : "needs bindfs and /dev/fuse";
     }
 
+    /** Gives the memory a socket of its own, as {@code move-memory} does. Call it before {@link #start}. */
+    void bypassTunnel() {
+        isTunnelled = false;
+    }
+
     void start() throws Exception {
-        tell(site, "ip link set lo up && mount -t tmpfs -o size=2m none domains && touch site.up");
+        tell(site, "ip link set lo up && mount -t tmpfs -o size=2m none domains && mkdir locked");
+        tell(site, "setpriv --pdeathsig KILL " + MOUNT + "-f stored locked &");
+        tell(site, "until mountpoint -q locked; do sleep .05; done; touch site.up");
         await("the site is up", () -> Files.exists(directory.resolve("site.up")));
         String pool = """
                 pool = Days
@@ -134,14 +143,14 @@ final class DaemonPair implements AutoCloseable {
                     domains = %s
                     libvirt = %s
                     move-to = %s
-                    move-memory = %s
+                    %s
                     """.formatted(
                                             host,
                                             state(host),
                                             machines.definitions(),
                                             machines.uri(host),
                                             machines.uri("{host}"),
-                                            machines.memoryUri("{host}")));
+                                            isTunnelled ? "" : "move-memory = " + machines.memoryUri("{host}")));
             powerOn(host);
         }
         for (String host : hosts) {
@@ -194,6 +203,11 @@ final class DaemonPair implements AutoCloseable {
     /** The images as the machines see them. */
     Path images() {
         return directory.resolve("images");
+    }
+
+    /** The same images on one mount for all machines, so that each sees the others' locks, as with NFSv4. */
+    Path lockedImages() {
+        return directory.resolve("locked");
     }
 
     /** The images as their server sees them. */

@@ -83,7 +83,7 @@ final class LibvirtPair implements AutoCloseable {
                 .uri(machines.uri(name))
                 .root(root(name))
                 .patience(Duration.ofSeconds(30))
-                .movesBy(to -> new LibvirtRoute(machines.uri(to.name()), machines.memoryUri(to.name())))
+                .movesBy(to -> LibvirtRoute.to(machines.uri(to.name())))
                 .warnings(warnings::add);
     }
 

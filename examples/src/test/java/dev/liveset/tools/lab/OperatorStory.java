@@ -35,8 +35,11 @@ abstract class OperatorStory {
         directory = temporary;
         pair = new DaemonPair(directory, System.getProperty("liveset.days.jar", ""), hosts());
         advice = new Advice(pair);
+        configure();
         pair.start();
     }
+
+    void configure() {}
 
     List<String> hosts() {
         return LibvirtPair.NAMES;

@@ -202,7 +202,7 @@ class PatchNightIT extends OperatorStory {
         start("pulling", "h1");
         pair.type(
                 "h1",
-                "virsh snapshot-create-as pulling --disk-only --no-metadata"
+                "virsh snapshot-create-as pulling --disk-only"
                         + " && virsh blockpull pulling vda --bandwidth 20000 --bytes");
 
         assertHas(pair.ask("h1", "--wait vm migrate pulling h2").text(), "a block job is running");

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * keys and host names must work from this host.
  *
  * @param libvirtd the URI of the destination's libvirtd, for example {@code qemu+tls://h2/system}
- * @param memory the URI to which the guest's memory is sent, for example {@code tcp://10.0.1.2}; null lets the
- *     destination choose. Migrations take turns at a {@code unix:} socket. With a fixed port, set
+ * @param memory the URI to which the guest's memory is sent, for example {@code tcp://10.0.1.2}; it travels in
+ *     clear there. Null tunnels it through the connection to {@code libvirtd}. Migrations take turns at a {@code unix:} socket. With a fixed port, set
  *     {@code moves-at-once} to 1, or a second migration fails
  */
 @NullMarked
@@ -25,8 +25,8 @@ public record LibvirtRoute(String libvirtd, @Nullable String memory) {
     }
 
     /**
-     * Returns a route to the libvirtd at the given URI. The route has no {@link #memory} address, so the destination
-     * host chooses the network over which the guest's memory is copied.
+     * Returns a route to the libvirtd at the given URI. The route has no {@link #memory} address, so the guest's
+     * memory goes through that connection, and is encrypted if the connection is.
      */
     public static LibvirtRoute to(String libvirtd) {
         return new LibvirtRoute(libvirtd, null);

@@ -31,6 +31,7 @@ class XenDriverTest {
     private static final DomainState RUNNING = new DomainState(1, 1);
     private static final DomainState SHUT_OFF = new DomainState(5, 1);
     private static final int OPERATION_INVALID = 55;
+    private static final LibvirtRoute ROUTE = LibvirtRoute.to("xen+ssh://h2/system");
 
     private static boolean refuse(int code) throws LibvirtException {
         throw new LibvirtException("refused", code, Outcome.REFUSED);
@@ -83,13 +84,13 @@ class XenDriverTest {
     @Test
     void shouldUseAutoConvergeOnlyIfTheDriverAcceptsIt() throws LibvirtException {
         List<Integer> tried = new ArrayList<>();
-        assertTrue(DomainMove.withSupportedFlags(tried::add));
-        assertEquals(List.of(0x2003), tried);
+        assertTrue(DomainMove.withSupportedFlags(new LibvirtRoute("xen+ssh://h2/system", "tcp://h2"), tried::add));
+        assertEquals(List.of(0x2013), tried);
 
         tried.clear();
         assertTrue(DomainMove.withSupportedFlags(
-                flags -> (flags & 0x2000) == 0 ? tried.add(flags) : refuse(Libvirt.INVALID_ARGUMENT)));
-        assertEquals(List.of(3), tried);
+                ROUTE, flags -> (flags & 0x2000) == 0 ? tried.add(flags) : refuse(Libvirt.INVALID_ARGUMENT)));
+        assertEquals(List.of(0x17), tried, "it still tunnels, and undefines the source");
     }
 
     @Test
@@ -97,7 +98,7 @@ class XenDriverTest {
         List<Integer> tried = new ArrayList<>();
         assertThrows(
                 LibvirtException.class,
-                () -> DomainMove.withSupportedFlags(flags -> tried.add(flags) && refuse(OPERATION_INVALID)));
+                () -> DomainMove.withSupportedFlags(ROUTE, flags -> tried.add(flags) && refuse(OPERATION_INVALID)));
         assertEquals(1, tried.size());
     }
 

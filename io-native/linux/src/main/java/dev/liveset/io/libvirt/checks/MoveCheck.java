@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 
 /**
  * Finds out beforehand what keeps a running VM from migrating. The pool asks every few seconds, so the answer comes from
@@ -24,18 +23,20 @@ public final class MoveCheck {
     /** A new obstacle that goes unnoticed only costs a migration that fails. */
     private static final long LONG_NANOS = 600_000_000_000L;
 
-    private static final Pattern DEVICE_IN_DOUBT = Pattern.compile("<tpm[ >]|<hostdev |<interface type='hostdev'");
-
     /** @param version that of the status file */
     private record Answer(VmMobility mobility, List<Object> version, long untilNanos) {}
 
     private final LibvirtHost host;
     private final DomainJobs jobs;
+    private final BackupScripts scripts;
+    private final MoveObstacles obstacles;
     private final Map<VmId, Answer> answers = new ConcurrentHashMap<>();
 
     public MoveCheck(LibvirtHost host) {
         this.host = host;
         jobs = new DomainJobs(host.libvirtd, host.paths::status);
+        scripts = new BackupScripts(host);
+        obstacles = new MoveObstacles(host, jobs);
     }
 
     /** Returns empty if the VM does not run here. */
@@ -47,37 +48,56 @@ public final class MoveCheck {
             return Optional.of(last.mobility);
         }
         answers.values().removeIf(answer -> now - answer.untilNanos >= 0);
-        Optional<String> status = host.paths.status(vm.name()).filter(text -> text.contains("<uuid>" + vm.vm()));
-        Optional<String> job = status.filter(DomainJobs::showsJobs).map(DomainJobs::jobIn);
-        Optional<VmMobility> found =
-                job.isPresent() && !DEVICE_IN_DOUBT.matcher(status.get()).find()
-                        ? Optional.of(new VmMobility(job.get(), ""))
-                        : ask(vm.vm(), job);
+        Optional<String> status = host.paths
+                .status(vm.name())
+                .filter(text -> text.contains("<uuid>" + vm.vm()) && DomainJobs.showsJobs(text));
+        Optional<VmMobility> found = status.isPresent() ? Optional.of(read(vm.vm(), status.get())) : ask(vm.vm());
         found.ifPresent(mobility -> {
-            boolean lasts = job.isPresent() && mobility.equals(VmMobility.FREE);
+            boolean lasts = status.isPresent()
+                    && mobility.equals(VmMobility.FREE)
+                    && !scripts.hasRecentOverlay(vm.vm())
+                    && !obstacles.isAsking(vm.vm());
             answers.put(vm.vm(), new Answer(mobility, version, now + (lasts ? LONG_NANOS : BRIEFLY_NANOS)));
         });
         return found;
     }
 
-    /** @param job what the status file says; empty if it does not */
-    private Optional<VmMobility> ask(VmId vm, Optional<String> job) throws IOException, InterruptedException {
+    private VmMobility read(VmId vm, String status) throws IOException, InterruptedException {
+        String job = DomainJobs.jobIn(status);
+        return status.contains("<backingStore type=") || obstacles.mayHaveOne(vm, status)
+                ? judge(vm, Xml.parse("libvirt's status of the VM", status).child("domain"), job)
+                : new VmMobility(job, "");
+    }
+
+    private Optional<VmMobility> ask(VmId vm) throws IOException, InterruptedException {
         Optional<String> xml = host.live.recent(vm);
         if (xml.isEmpty()) {
             return Optional.empty();
         }
         Xml running = Xml.parse("its state", xml.get());
-        return Optional.of(new VmMobility(job.isPresent() ? job.get() : jobs.jobOf(vm, running), obstacle(running)));
+        return Optional.of(judge(vm, running, jobs.jobOf(vm, running)));
     }
 
-    private String obstacle(Xml running) throws IOException, InterruptedException {
-        Optional<String> device =
-                HostDevices.unmovable(running, host.paths.root().resolve("sys"));
-        if (device.isPresent()) {
-            return "it uses " + device.get() + " of its host";
-        }
-        return TpmEmulator.migrationProblem(host, running).isPresent()
-                ? "its host's libvirt or swtpm cannot migrate its TPM safely"
-                : "";
+    private VmMobility judge(VmId vm, Xml running, String job) throws IOException, InterruptedException {
+        return new VmMobility(
+                job.isEmpty() ? scripts.activity(vm, running, false) : job, obstacles.of(vm, running, !job.isEmpty()));
+    }
+
+    /** Says what a migration that is about to begin must wait for; empty for nothing. It relies on no earlier answer. */
+    public String busyWith(VmId vm, Xml running) throws IOException, InterruptedException {
+        String job = jobs.jobOf(vm, running);
+        return job.isEmpty() ? scripts.activity(vm, running, true) : job;
+    }
+
+    /** Forgets an earlier refusal, because libvirt is about to decide again. */
+    public void onAttempt(VmId vm) {
+        obstacles.forget(vm);
+        answers.remove(vm);
+    }
+
+    /** Remembers that libvirt has refused to migrate the domain as it is, whatever the destination. */
+    public void onRefused(VmId vm, Xml running, String why) {
+        obstacles.onRefused(vm, running, why);
+        answers.remove(vm);
     }
 }
