@@ -160,10 +160,11 @@ final class RandomDay {
                         || error.contains("nbd-server-stop")
                         || error.contains("End of file") && told.contains("the daemon stops"))
                 .forEach(error -> losses.add("libvirtd has logged " + error));
-        if (!harm().isEmpty() || !corruptImages().isEmpty()) {
+        if (!harm().isEmpty() || !corruptImages(pair).isEmpty()) {
             return false;
         }
-        clearAway();
+        await("the VM has left the pool", () -> order("h1", "vm remove " + name));
+        clearAway(pair, name);
         return true;
     }
 
@@ -173,7 +174,7 @@ final class RandomDay {
     }
 
     /** No guest may be running. Leaked clusters, which a power cut leaves, have another exit code. */
-    List<String> corruptImages() throws Exception {
+    static List<String> corruptImages(DaemonPair pair) throws Exception {
         List<String> harm = new ArrayList<>();
         for (Path image : entries(pair.stored())) {
             String alone = "json:{\"driver\":\"qcow2\",\"backing\":null,\"file\":{\"filename\":\"" + image + "\"}}";
@@ -551,13 +552,15 @@ final class RandomDay {
         });
     }
 
-    private void clearAway() throws Exception {
-        await("the VM has left the pool", () -> order("h1", "vm remove " + name));
+    /** Deletes all files, after the last VM has left the pool. */
+    static void clearAway(DaemonPair pair, String vm) throws Exception {
         for (Path file : entries(pair.definitions())) {
             Files.deleteIfExists(file);
         }
-        for (String host : listing()) {
-            virsh(host, "undefine " + name + " --managed-save --snapshots-metadata");
+        for (String host : NAMES) {
+            if (pair.machines.virsh(host, "list --all --name").lines().anyMatch(vm::equals)) {
+                pair.attempt(host, "virsh undefine " + vm + " --managed-save --snapshots-metadata");
+            }
         }
         for (Path file : entries(pair.stored())) {
             Files.delete(file);

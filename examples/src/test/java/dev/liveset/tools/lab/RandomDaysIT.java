@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Plays {@link RandomDay}s on two real libvirt daemons without shared locks. The judge knows nothing of the mirror: there
+ * Plays {@link RandomDay}s, each after its {@link RandomMigrations}, on two real libvirt daemons. The judge knows nothing of the mirror: there
  * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again,
  * after a chore with no help but the printed advice, and libvirtd may log only the errors that the administrator has seen.
  *
@@ -65,9 +65,12 @@ class RandomDaysIT {
             pair.start();
         }
         RandomDay day = new RandomDay(pair, "day" + seed);
+        RandomMigrations night = new RandomMigrations(pair, seed);
+        List<String> found = new ArrayList<>();
         String end = "the day has ended";
         try {
-            if (day.play(RandomDay.draw(seed), RandomDay.chore(seed), RandomDay.trap(seed))) {
+            found.addAll(night.play());
+            if (found.isEmpty() && day.play(RandomDay.draw(seed), RandomDay.chore(seed), RandomDay.trap(seed))) {
                 return List.of();
             }
         } catch (DaemonPair.StuckException e) {
@@ -77,9 +80,10 @@ class RandomDaysIT {
         for (String host : LibvirtPair.NAMES) {
             pair.powerOff(host);
         }
-        List<String> found = new ArrayList<>(day.harm());
-        found.addAll(day.corruptImages());
+        found.addAll(day.harm());
+        found.addAll(RandomDay.corruptImages(pair));
         found.addAll(List.of(end, status));
+        found.addAll(night.story());
         found.addAll(day.story());
         pair.close();
         pair = null;
