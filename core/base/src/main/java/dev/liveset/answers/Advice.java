@@ -14,7 +14,8 @@ public enum Advice {
     SEE_START_CHECK("The start check has the fix"),
     BEGIN_ANYWAY("begin the maintenance anyway"),
     REBALANCE("Rebalance the pool"),
-    USE_MAJORITY("use the majority policy");
+    USE_MAJORITY("use the majority policy"),
+    FORCE("force the command, which cuts its power");
 
     private final String words;
 

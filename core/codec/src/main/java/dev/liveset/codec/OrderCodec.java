@@ -230,10 +230,13 @@ public final class OrderCodec implements AutoCloseable {
         } else if (operation instanceof Operation.StartVm start) {
             return put(START_VM, start.preferredHost(), start.vm());
         } else if (operation instanceof Operation.ShutdownVm shutdown) {
+            putForce(shutdown.force());
             return put(SHUT_DOWN_VM, 0, shutdown.vm());
         } else if (operation instanceof Operation.MoveVm move) {
+            putForce(move.force());
             return put(MOVE_VM, move.toHost(), move.vm());
         } else if (operation instanceof Operation.Maintenance maintenance) {
+            putForce(maintenance.force());
             return put(
                     MAINTENANCE,
                     maintenance.host(),
@@ -260,6 +263,11 @@ public final class OrderCodec implements AutoCloseable {
         return put(DEFINE_WITH_ATTRIBUTES, bits(define.settings()), null);
     }
 
+    /** An older master ignores this field in these commands. */
+    private void putForce(boolean force) {
+        memory.putLong(COMMAND_INCARNATION, force ? 1 : 0);
+    }
+
     private int put(int kind, int number, VmId vm) {
         memory.putLong(COMMAND_NUMBER, number);
         if (vm != null) {
@@ -273,19 +281,17 @@ public final class OrderCodec implements AutoCloseable {
     private PoolCommand getCommand(int kind) {
         int number = (int) memory.getLong(COMMAND_NUMBER);
         VmId vm = new VmId(memory.getLong(COMMAND_VM), memory.getLong(COMMAND_VM + Long.BYTES));
+        boolean force = memory.getLong(COMMAND_INCARNATION) == 1;
         return switch (kind) {
             case ENABLE_HA -> new PoolCommand.EnableHa(number != 0);
             case TOLERATE -> new PoolCommand.SetHostFailuresToTolerate(number);
             case DEFINE_VM, EDIT_VM, DEFINE_WITH_ATTRIBUTES -> getDefinition(kind, number);
             case REMOVE_VM -> new PoolCommand.RemoveVm(vm);
             case START_VM -> new PoolCommand.StartVm(vm, number);
-            case SHUT_DOWN_VM -> new PoolCommand.ShutdownVm(vm);
-            case MOVE_VM -> new PoolCommand.MoveVm(vm, number);
+            case SHUT_DOWN_VM -> new PoolCommand.ShutdownVm(vm, force);
+            case MOVE_VM -> new PoolCommand.MoveVm(vm, number, force);
             case CONFIRM_DEAD -> new PoolCommand.ConfirmHostDead(number, memory.getLong(COMMAND_INCARNATION));
-            case MAINTENANCE ->
-                vm.equals(Operation.Maintenance.ANYWAY)
-                        ? PoolCommand.maintenanceAnyway(number)
-                        : PoolCommand.maintenance(number);
+            case MAINTENANCE -> PoolCommand.maintenance(number, vm.equals(Operation.Maintenance.ANYWAY), force);
             case LEAVE_FOR_REBOOT -> PoolCommand.leaveForReboot(number);
             case HOST_ON -> PoolCommand.hostOn(number);
             case POOL_OFF -> PoolCommand.poolOff();

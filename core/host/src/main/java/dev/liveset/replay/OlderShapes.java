@@ -48,7 +48,8 @@ final class OlderShapes {
             entry(VmRecord.class, List.of("attributes", "hold")),
             entry(PoolCommand.DefineVm.class, List.of("settings", "mode")),
             entry(PoolCommand.StartVm.class, List.of("scope")),
-            entry(PoolCommand.ShutdownVm.class, List.of("host", "scope")));
+            entry(PoolCommand.ShutdownVm.class, List.of("force", "host", "scope")),
+            entry(PoolCommand.MoveVm.class, List.of("force")));
 
     private OlderShapes() {}
 

@@ -185,16 +185,39 @@ public final class PoolOrders {
         return track(commands, new VmGoal(vm, VmGoal.Kind.RUNNING));
     }
 
-    /** Shuts the VM down. It stays down until it is started again. */
+    /**
+     * Like {@link #startBy}, for commands that stop the VM first.
+     *
+     * @hidden
+     */
+    @Internal
+    public VmOrder restartBy(VmId vm, Supplier<CompletableFuture<CommandResult>> commands) {
+        return track(
+                commands, VmGoal.afterStop(vm, VmGoal.Kind.RUNNING, route.host().status()));
+    }
+
+    /** Shuts the VM down. It stays down until it is started again. A guest that does not shut down keeps running. */
     public VmOrder stop(VmId vm) {
-        return order(new PoolCommand.ShutdownVm(vm), new VmGoal(vm, VmGoal.Kind.STOPPED));
+        return stop(vm, false);
+    }
+
+    /** Like {@link #stop(VmId)}. With {@code force}, <b>the VM's power is cut</b> at once. */
+    public VmOrder stop(VmId vm, boolean force) {
+        return order(
+                new PoolCommand.ShutdownVm(vm, force),
+                VmGoal.afterStop(vm, VmGoal.Kind.STOPPED, route.host().status()));
     }
 
     /** Moves a running VM to another host, by live migration if the hypervisor supports that. */
     public VmOrder move(VmId vm, HostId to) {
+        return move(vm, to, false);
+    }
+
+    /** Like {@link #move(VmId, HostId)}; see {@link PoolCommand.MoveVm#force}. */
+    public VmOrder move(VmId vm, HostId to, boolean force) {
         int host = pool().indexOf(to);
         return order(
-                new PoolCommand.MoveVm(vm, host),
+                new PoolCommand.MoveVm(vm, host, force),
                 VmGoal.moved(vm, host, route.host().status()));
     }
 

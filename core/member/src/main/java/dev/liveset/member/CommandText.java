@@ -32,6 +32,14 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
     static final String REBOOT = "take %s out for a reboot";
     static final String HOST_ON = "bring %s back";
 
+    static String maintenance(boolean anyway, boolean force) {
+        return (anyway ? MAINTENANCE_ANYWAY : MAINTENANCE) + force(force);
+    }
+
+    private static String force(boolean isForced) {
+        return isForced ? " by force" : "";
+    }
+
     JournalEntry of(PoolCommand command) {
         Operation operation = Operation.of(command);
         if (operation instanceof Operation.EnableHa ha) {
@@ -59,12 +67,12 @@ record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         } else if (operation instanceof Operation.StartVm start) {
             return ofVm("start ", start.vm(), start.preferredHost() < 0 ? "" : " on " + name(start.preferredHost()));
         } else if (operation instanceof Operation.ShutdownVm stop) {
-            return ofVm("stop ", stop.vm(), "");
+            return ofVm("stop ", stop.vm(), force(stop.force()));
         } else if (operation instanceof Operation.MoveVm move) {
-            return ofVm("migrate ", move.vm(), " to " + name(move.toHost()));
+            return ofVm("migrate ", move.vm(), " to " + name(move.toHost()) + force(move.force()));
         } else if (operation instanceof Operation.Maintenance maintenance) {
             return ofHost(
-                    Operation.Maintenance.isAnyway(command) ? MAINTENANCE_ANYWAY : MAINTENANCE, maintenance.host());
+                    maintenance(Operation.Maintenance.isAnyway(command), maintenance.force()), maintenance.host());
         } else if (operation instanceof Operation.LeaveForReboot reboot) {
             return ofHost(REBOOT, reboot.host());
         } else if (operation instanceof Operation.HostOn on) {

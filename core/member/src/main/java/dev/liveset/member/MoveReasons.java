@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.Words;
+import dev.liveset.answers.Advice;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.targets.Occupancy;
@@ -16,6 +17,7 @@ import dev.liveset.recovery.drain.Evacuee;
 import dev.liveset.recovery.drain.Holdup;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.moves.PowerCut;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -186,10 +188,12 @@ final class MoveReasons {
     private Optional<Cause> failingStop(VmView vm) {
         int host = vm.hostIndex();
         return picture.error(CallError.ofStop(vm.record().vm()), host)
-                .map(words -> new Cause(
-                        Outlook.STUCK,
-                        "the hypervisor cannot stop it: " + words,
-                        "Fix the cause on " + picture.name(host) + "."));
+                .map(words -> vm.staysUp()
+                        ? new Cause(Outlook.STUCK, words, PowerCut.ADVICE + ".")
+                        : new Cause(
+                                Outlook.STUCK,
+                                "the hypervisor cannot stop it: " + words,
+                                "Fix the cause on " + picture.name(host) + "."));
     }
 
     private Delay leaving(VmView vm) {
@@ -345,6 +349,9 @@ final class MoveReasons {
     }
 
     private String describe(Answer failure) {
+        if (Advice.FORCE.isIn(failure.words())) {
+            return words(failure);
+        }
         String host = picture.name(failure.permit().host());
         return (failure.kind() == Answer.Kind.FAILED
                         ? "it failed to start on " + host

@@ -315,11 +315,12 @@ public sealed interface Effect extends Output {
      * @hidden
      */
     @Internal
-    record StopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next, VmRecord moved)
+    record StopVm(
+            VmId vm, Permit permit, long callId, VmStop.Reason reason, int next, VmRecord moved, boolean asksGuest)
             implements Effect {
         /** Creates a stop for a shutdown that an operator asked for. */
         public StopVm(VmId vm, Permit permit, long callId) {
-            this(vm, permit, callId, VmStop.Reason.SHUTDOWN, -1, null);
+            this(vm, permit, callId, VmStop.Reason.SHUTDOWN, -1, null, true);
         }
 
         @Override

@@ -179,18 +179,13 @@ final class RecoveryLink implements RecoveryActions, FateActions {
     }
 
     @Override
-    public void stopVm(VmId vm, Permit permit, long callId) {
-        effects.add(new Effect.StopVm(vm, permit, callId));
-    }
-
-    @Override
-    public void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next) {
-        effects.add(new Effect.StopVm(vm, permit, callId, reason, next, null));
+    public void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next, boolean asksGuest) {
+        effects.add(new Effect.StopVm(vm, permit, callId, reason, next, null, asksGuest));
     }
 
     @Override
     public void moveVm(VmRecord vm, Permit permit, long callId, int to) {
-        effects.add(new Effect.StopVm(vm.vm(), permit, callId, VmStop.Reason.MOVE, to, vm));
+        effects.add(new Effect.StopVm(vm.vm(), permit, callId, VmStop.Reason.MOVE, to, vm, false));
     }
 
     @Override

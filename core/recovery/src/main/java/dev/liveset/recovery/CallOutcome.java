@@ -12,5 +12,7 @@ public enum CallOutcome {
     /** The call has not returned by its deadline. */
     TIMED_OUT,
     /** A call that had timed out has now returned, successfully or not. */
-    RETURNED_LATE
+    RETURNED_LATE,
+    /** The guest was asked to shut down, and has not done so in time. */
+    IGNORED
 }

@@ -53,7 +53,9 @@ public record Claim(
         /** An operator or the guest has paused the VM. */
         PAUSED,
         /** The guest has crashed, and its process is still there. */
-        CRASHED
+        CRASHED,
+        /** The VM should stop, but its guest has not shut down, and the host may not cut its power. */
+        STAYS_UP
     }
 
     /** Creates a record that a VM may be running on a host, for a VM that has no problem. */

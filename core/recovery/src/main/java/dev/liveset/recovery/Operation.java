@@ -115,7 +115,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record ShutdownVm(VmId vm) implements Operation, OnVm {}
+    record ShutdownVm(VmId vm, boolean force) implements Operation, OnVm {}
 
     /**
      * Moves a running VM.
@@ -123,7 +123,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record MoveVm(VmId vm, int toHost) implements Operation, OnVm {}
+    record MoveVm(VmId vm, int toHost, boolean force) implements Operation, OnVm {}
 
     /**
      * Puts a host into maintenance.
@@ -131,7 +131,7 @@ public sealed interface Operation {
      * @hidden
      */
     @Internal
-    record Maintenance(int host) implements Operation, OnHost {
+    record Maintenance(int host, boolean force) implements Operation, OnHost {
         /** Stands in the place of the command's VM, which an older master ignores. */
         public static final VmId ANYWAY = new VmId(0, 1);
 
@@ -204,13 +204,13 @@ public sealed interface Operation {
             };
         } else if (command instanceof PoolCommand.ShutdownVm shutdown) {
             return switch (shutdown.scope()) {
-                case VM -> new ShutdownVm(shutdown.vm());
+                case VM -> new ShutdownVm(shutdown.vm(), shutdown.force());
                 case POOL -> new PoolOff();
-                case HOST -> new Maintenance(shutdown.host());
+                case HOST -> new Maintenance(shutdown.host(), shutdown.force());
                 case REBOOT -> new LeaveForReboot(shutdown.host());
             };
         } else if (command instanceof PoolCommand.MoveVm move) {
-            return new MoveVm(move.vm(), move.toHost());
+            return new MoveVm(move.vm(), move.toHost(), move.force());
         }
         PoolCommand.ConfirmHostDead confirm = (PoolCommand.ConfirmHostDead) command;
         return new ConfirmDead(confirm.host(), confirm.incarnation());

@@ -24,12 +24,17 @@ public sealed interface PoolCommand {
      * target for failures that an operator has set.
      */
     static PoolCommand maintenance(int host) {
-        return new ShutdownVm(NO_VM, Scope.HOST, host);
+        return maintenance(host, false, false);
     }
 
     /** Like {@link #maintenance}, but the pool's targets for failures do not refuse it. */
     static PoolCommand maintenanceAnyway(int host) {
-        return new ShutdownVm(Operation.Maintenance.ANYWAY, Scope.HOST, host);
+        return maintenance(host, true, false);
+    }
+
+    /** Like {@link #maintenance(int)}; see {@link #maintenanceAnyway} and {@link ShutdownVm#force}. */
+    static PoolCommand maintenance(int host, boolean anyway, boolean force) {
+        return new ShutdownVm(anyway ? Operation.Maintenance.ANYWAY : NO_VM, Scope.HOST, host, force);
     }
 
     /**
@@ -185,16 +190,37 @@ public sealed interface PoolCommand {
      * represents {@link #poolOff}, {@link #maintenance} or {@link #leaveForReboot}.
      *
      * @param host the index of the host if the scope is {@code HOST} or {@code REBOOT}; otherwise -1
+     * @param force for a VM, whether to cut its power at once; for a maintenance, whether to cut the power of the guests
+     *     that must stop, and are paused or do not shut down in time
      */
-    record ShutdownVm(VmId vm, Scope scope, int host) implements PoolCommand {
+    record ShutdownVm(VmId vm, Scope scope, int host, boolean force) implements PoolCommand {
+        /** Creates a command that is not forced. */
+        public ShutdownVm(VmId vm, Scope scope, int host) {
+            this(vm, scope, host, false);
+        }
+
+        /** Creates a command that shuts down one VM, or cuts its power. */
+        public ShutdownVm(VmId vm, boolean force) {
+            this(vm, Scope.VM, -1, force);
+        }
+
         /** Creates a command that shuts down one VM. */
         public ShutdownVm(VmId vm) {
             this(vm, Scope.VM, -1);
         }
     }
 
-    /** Moves a VM to the host with the given index. */
-    record MoveVm(VmId vm, int toHost) implements PoolCommand {}
+    /**
+     * Moves a VM to the host with the given index.
+     *
+     * @param force whether a move by a stop and a start cuts the power of a guest that is paused or does not shut down in time
+     */
+    record MoveVm(VmId vm, int toHost, boolean force) implements PoolCommand {
+        /** Creates a command that is not forced. */
+        public MoveVm(VmId vm, int toHost) {
+            this(vm, toHost, false);
+        }
+    }
 
     /**
      * Tells the pool that a host is powered off, so that the host's VMs may start elsewhere. An administrator must

@@ -96,7 +96,7 @@ public interface PoolNews {
     /** A VM has ended before its live migration was complete, so the destination, {@code host}, is starting it. */
     record EndedDuringMove(VmId vm, int host, String sentence) implements PoolNews {}
 
-    /** A guest did not shut down when asked, so its power was cut. */
+    /** A guest's power was cut, because its stop was forced or could not wait. */
     record PoweredOff(VmId vm, int host, String sentence) implements PoolNews {}
 
     /** The hypervisor could not start or stop a VM. The message includes the hypervisor's error. */

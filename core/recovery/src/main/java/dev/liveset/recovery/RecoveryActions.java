@@ -38,23 +38,20 @@ public interface RecoveryActions {
     /** Starts a VM on this host. The result arrives through {@link VmRecovery#onVmStarted} with the same call id. */
     void startVm(VmRecord vm, Permit permit, long callId);
 
-    void stopVm(VmId vm, Permit permit, long callId);
-
     /**
      * Stops a VM for the given reason.
      *
      * @param next the index of the host that will run the VM next, or -1 if there is none or it is not decided yet
+     * @param asksGuest whether to ask the guest to shut down, instead of cutting its power
      */
-    default void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next) {
-        stopVm(vm, permit, callId);
-    }
+    void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next, boolean asksGuest);
 
     /**
      * Live-migrates a VM to another host. The result arrives through {@link VmRecovery#onVmStopped}: {@code DONE} if
      * the VM now runs only on the other host, and {@code FAILED} if it still runs here.
      */
     default void moveVm(VmRecord vm, Permit permit, long callId, int to) {
-        stopVm(vm.vm(), permit, callId, VmStop.Reason.MOVE, to);
+        stopVm(vm.vm(), permit, callId, VmStop.Reason.MOVE, to, true);
     }
 
     /**

@@ -20,7 +20,7 @@ public record VmStop(
         VmId vm, Permit permit, Reason reason, @Nullable HostConfig next, Duration within) {
     /** The reason for stopping a VM. */
     public enum Reason {
-        /** An operator asked for the shutdown. Try a clean shutdown of the guest first. */
+        /** The VM should not run, for example because an operator has stopped it. */
         SHUTDOWN,
         /** The VM will start on another host as soon as it has stopped here. */
         MOVE,

@@ -433,13 +433,12 @@ final class RecoveryFixture implements RecoveryActions {
         starts.add(new Call(vm.vm(), permit, callId));
     }
 
-    @Override
-    public void stopVm(VmId vm, Permit permit, long callId) {
+    private void stopVm(VmId vm, Permit permit, long callId) {
         stops.add(new Call(vm, permit, callId));
     }
 
     @Override
-    public void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next) {
+    public void stopVm(VmId vm, Permit permit, long callId, VmStop.Reason reason, int next, boolean asksGuest) {
         stopReasons.add(reason);
         stopVm(vm, permit, callId);
     }

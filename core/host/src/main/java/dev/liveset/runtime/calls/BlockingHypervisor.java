@@ -33,11 +33,11 @@ public final class BlockingHypervisor implements HypervisorPort {
     }
 
     @Override
-    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+    public void shutDown(VmStop order, Duration timeout, Runnable ignored, Consumer<Throwable> end) {
         call(
                 () -> {
                     if (!hypervisor.shutDown(order, timeout)) {
-                        powerCut.run();
+                        ignored.run();
                     }
                 },
                 end);

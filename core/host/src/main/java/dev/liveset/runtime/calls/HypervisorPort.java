@@ -24,8 +24,8 @@ public interface HypervisorPort {
 
     void stop(VmStop order, Consumer<Throwable> end);
 
-    /** Like {@link #stop}. Runs {@code powerCut} before {@code end} if the guest did not shut down by itself. */
-    default void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
+    /** Asks the guest to shut down. Runs {@code ignored} before {@code end} if it has not. */
+    default void shutDown(VmStop order, Duration timeout, Runnable ignored, Consumer<Throwable> end) {
         stop(order, end);
     }
 

@@ -150,8 +150,8 @@ public final class ReadinessGate implements HypervisorPort {
     }
 
     @Override
-    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
-        behind.shutDown(order, timeout, powerCut, end);
+    public void shutDown(VmStop order, Duration timeout, Runnable ignored, Consumer<Throwable> end) {
+        behind.shutDown(order, timeout, ignored, end);
     }
 
     @Override

@@ -160,7 +160,7 @@ public final class VmWaits {
         VmRecord record = now.table().find(wait.goal.vm());
         String name = record == null ? wait.goal.vm().toString() : record.name();
         String end = switch (wait.goal.kind()) {
-            case RUNNING -> " does not run";
+            case RUNNING -> wait.goal.run() == null ? " does not run" : " is not restarted";
             case STOPPED -> " is not stopped";
             case RELEASED -> " is not released";
             case MOVED -> " has not moved";

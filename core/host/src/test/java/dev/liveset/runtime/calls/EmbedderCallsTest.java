@@ -167,7 +167,8 @@ class EmbedderCallsTest {
             serial.start(0, vm(MINION), PERMIT, 1);
             assertEquals("start 1", hypervisor.next());
             serial.start(0, vm(OTHER), PERMIT, 2);
-            Effect.StopVm copy = new Effect.StopVm(new VmId(0, 3), PERMIT, 3, VmStop.Reason.SECOND_COPY, -1, null);
+            Effect.StopVm copy =
+                    new Effect.StopVm(new VmId(0, 3), PERMIT, 3, VmStop.Reason.SECOND_COPY, -1, null, false);
             serial.stop(0, copy, Attributes.NONE);
             hypervisor.letGo.countDown();
 
@@ -296,7 +297,7 @@ class EmbedderCallsTest {
     }
 
     private static Effect.StopVm move(long callId) {
-        return new Effect.StopVm(MINION, PERMIT, callId, VmStop.Reason.MOVE, 0, vm(MINION));
+        return new Effect.StopVm(MINION, PERMIT, callId, VmStop.Reason.MOVE, 0, vm(MINION), false);
     }
 
     private List<CallOutcome> stops() {

@@ -84,7 +84,11 @@ final class LastListing {
     }
 
     boolean isArriving() {
-        return isHere && state == VmState.ARRIVING;
+        return shows(VmState.ARRIVING);
+    }
+
+    boolean shows(VmState wanted) {
+        return isHere && state == wanted;
     }
 
     /** Returns the VM's state in the last listing that showed it on this host. */

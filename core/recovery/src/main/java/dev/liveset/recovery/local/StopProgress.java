@@ -13,7 +13,19 @@ final class StopProgress {
         CONFIRMING
     }
 
+    /** What has come of asking the guest to shut down. */
+    enum Guest {
+        UNASKED,
+        /** The call has returned without a shutdown. A listing must still confirm that the VM is here. */
+        IGNORES,
+        /** The VM is still here, and its power may not be cut. */
+        STAYS_UP,
+        LOSES_POWER
+    }
+
     private State state = State.NONE;
+    private Guest guest = Guest.UNASKED;
+    private long staysUpNanos;
     private VmStop.Reason reason = VmStop.Reason.UNDO;
     private int nextHost = -1;
     private Answer.Kind answer = Answer.Kind.STOPPED;
@@ -35,8 +47,25 @@ final class StopProgress {
         state = State.CONFIRMING;
     }
 
-    /** @param why why the guest's power was cut */
-    void onPowerCut(String why) {
+    Guest guest() {
+        return guest;
+    }
+
+    void onGuest(Guest next) {
+        guest = next;
+    }
+
+    void onStaysUp(long nowNanos) {
+        guest = Guest.STAYS_UP;
+        staysUpNanos = nowNanos;
+    }
+
+    long staysUpNanos() {
+        return staysUpNanos;
+    }
+
+    /** @param why says that the guest's power is being cut; empty if it is not */
+    void explain(String why) {
         powerCut = why;
     }
 
@@ -51,6 +80,19 @@ final class StopProgress {
 
     void onMigratedAway() {
         state = State.NONE;
+        guest = Guest.UNASKED;
+    }
+
+    /** The guest stays up, and the table wants it to run again. */
+    void callOff() {
+        state = State.NONE;
+        reason = VmStop.Reason.UNDO;
+        answer = Answer.Kind.STOPPED;
+    }
+
+    /** Whether this is the end of a working guest, and not of a second copy or a failed start. */
+    boolean isOrderly() {
+        return reason == VmStop.Reason.SHUTDOWN || reason == VmStop.Reason.MOVE;
     }
 
     /** Chooses the answer that the host gives once the stop is confirmed. */

@@ -128,7 +128,7 @@ final class UnmanagedVms {
         }
         stops.put(vm, --calls);
         Permit none = new Permit(0, 0, settings.self(), settings.incarnation());
-        actions.stopVm(vm, none, calls, VmStop.Reason.SECOND_COPY, other);
+        actions.stopVm(vm, none, calls, VmStop.Reason.SECOND_COPY, other, false);
     }
 
     /** Called when a stop has ended; the next listing shows whether it worked. Returns whether this class issued it. */

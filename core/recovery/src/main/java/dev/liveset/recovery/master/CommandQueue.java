@@ -130,18 +130,21 @@ public final class CommandQueue {
                     : verdicts.remove(change.index())
                             .map(breach -> admission.result(breach, view))
                             .orElse(CommandResult.OK);
+            long edits = table.edits();
             if (operation instanceof Operation.Maintenance maintenance) {
+                table.forceMaintenance(maintenance.host(), maintenance.force()); // Paused VMs can then leave.
                 result = maintenanceCheck.judge(
                         maintenance.host(), Operation.Maintenance.isAnyway(next.command()), view, actions);
                 if (planning.hasPassStopped()) {
                     return;
                 }
+                table.forceMaintenance(
+                        maintenance.host(), maintenance.force() && result.status() == CommandResult.Status.DONE);
             }
             if (result.status() != CommandResult.Status.DONE) {
                 actions.answer(waiting.remove().id(), result);
                 continue;
             }
-            long edits = table.edits();
             boolean current = next.incarnation() == incarnation(next.command(), view);
             String trouble = current ? editor.apply(operation, view) : Refusal.HOST_RESTARTED.of();
 

@@ -16,6 +16,7 @@ import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.moves.PowerCut;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.VmNote;
@@ -229,10 +230,10 @@ public final class MasterTable {
         change();
     }
 
-    /** Whether the statefile has room for the notes of this move, and of those that are already queued. */
-    boolean canQueueMove(VmRecord record, RecoveryView view) {
+    /** Whether the statefile has room for a note on this VM's move or stop, beside those that must be there. */
+    boolean hasRoomForNote(VmRecord record, RecoveryView view) {
         long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
-        return free >= (notes(VmNote.TO).size() + 1L) * MAX_MOVE_NOTE_BYTES
+        return free >= (notes(VmNote.TO).size() + notes(VmNote.FORCED).size() + 1L) * MAX_MOVE_NOTE_BYTES
                 && AttributeSpace.bytes(record.attributes()) + MAX_MOVE_NOTE_BYTES < Attributes.MAX_BYTES;
     }
 
@@ -381,6 +382,13 @@ public final class MasterTable {
 
     void setHostAttributes(int host, Attributes all) {
         changeIf(!all.equals(hostAttributes.set(host, all)));
+    }
+
+    void forceMaintenance(int host, boolean force) {
+        if (force != PowerCut.isForced(hostAttributes(host))) {
+            setHostAttributes(
+                    host, hostAttributes(host).merge(new Attributes(PowerCut.FORCED + (force ? "=yes" : "="))));
+        }
     }
 
     /** Removes the attributes of removed hosts and those that list them, so that a new host inherits none. */

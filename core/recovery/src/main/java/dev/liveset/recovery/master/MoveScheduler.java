@@ -113,7 +113,7 @@ final class MoveScheduler {
     void order(VmRecord record, int to, RecoveryView view) {
         withdraw(record.vm());
         count(view);
-        if (hasTurn(record, to) || !table.canQueueMove(record, view)) {
+        if (hasTurn(record, to) || !table.hasRoomForNote(record, view)) {
             begin(record, to, view);
         } else {
             table.put(record);

@@ -5,11 +5,14 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.moves.PowerCut;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
     /** The destination of a command's move that waits for its turn. */
     TO(Attributes.TO),
+    /** The run whose stop or move an operator has forced. */
+    FORCED(PowerCut.FORCED),
     /** Where the VM has failed. */
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */

@@ -144,7 +144,13 @@ public final class CommandLedger {
     private void noteShutdown(Entry entry, PoolCommand.ShutdownVm shutdown) {
         int host = shutdown.host();
         switch (shutdown.scope()) {
-            case VM -> noteOfVm(STATE, shutdown.vm(), entry, vm -> !vm.desiredRunning());
+            case VM ->
+                noteOfVm(
+                        STATE,
+                        shutdown.vm(),
+                        entry,
+                        vm -> !vm.desiredRunning()
+                                || !shutdown.force() && pool.guests().mayHaveStayedUp(vm.vm()));
             case POOL -> {
                 // It also ends if none of the hosts online now has stayed online.
                 Set<String> members = members();

@@ -43,6 +43,9 @@ public final class SimGuests {
     /** A guest stays hung when it is migrated. */
     private final Set<VmId> hung = new HashSet<>();
 
+    /** The guests that were paused, or have ignored a request to shut down. */
+    private final Set<VmId> unableToShutDown = new HashSet<>();
+
     private boolean monitored;
 
     SimGuests(SimPool pool) {
@@ -52,6 +55,15 @@ public final class SimGuests {
     /** Gives the hosts that start from now on a liveness probe and a host check, with limits of ten seconds. */
     public void monitor() {
         monitored = true;
+    }
+
+    void onUnableToShutDown(VmId vm) {
+        unableToShutDown.add(vm);
+    }
+
+    /** Whether a stop of the VM that was not forced may rightly have been called off. */
+    boolean mayHaveStayedUp(VmId vm) {
+        return unableToShutDown.contains(vm);
     }
 
     Monitoring monitoring(SimHost host) {
