@@ -38,15 +38,15 @@ class PoolUpdateIT {
 
     private static final String BOOT = """
             #!/bin/sh
-            mkdir -p $1.run
+            mkdir -p $1.run $1.var
             setsid liveset host --config pool.conf --name $1 --state-dir $1 >>$1.log 2>&1 </dev/null &
             echo $! >$1.pid; touch $1.up
             """;
 
-    /** Runs a script on a machine that has its own {@code /run}. */
+    /** Runs a script on a machine that has its own {@code /run} and {@code /var/log}. */
     private static final String ON = """
             #!/bin/sh
-            exec unshare --mount sh -c 'mount -n --bind $0.run /run && exec "$@"' "$@"
+            exec unshare --mount sh -c 'mount -n --bind $0.run /run && mount -n --bind $0.var /var/log && exec "$@"' "$@"
             """;
 
     /** Stands in for ssh. A signal to the group in the file {@code session} breaks the connection. */
@@ -63,6 +63,51 @@ class PoolUpdateIT {
             [ ! -e $1.stuck ] || exit 1
             echo reboot $1 >>done
             setsid sh -c 'sleep 1; rm $0.up; kill -9 $(cat $0.pid); rm -f $0.run/*; sleep 1; boot $0' $1 >/dev/null 2>&1 &
+            """;
+
+    /** Runs a command with apt's settings and database from the folder {@code apt}. Its packages write only to /srv. */
+    private static final String WITH_APT = """
+            #!/bin/sh
+            unset DEBIAN_FRONTEND DEBIAN_PRIORITY APT_CONFIG DPKG_FORCE http_proxy
+            exec unshare --mount sh -ec '
+                for place in /srv /etc/apt /etc/dpkg /var/lib/dpkg /var/lib/apt /var/cache /var/log; do
+                    mount -n --bind apt$place $place
+                done; exec "$@"' sh "$@"
+            """;
+
+    /** Adds the folder {@code NAME_VERSION} to the archive. A third argument names a dependency. */
+    private static final String PUBLISH = """
+            #!/bin/sh -e
+            mkdir -p $1_$2/DEBIAN; control=$1_$2/DEBIAN/control; deb=archive/$1_$2.deb
+            printf '%s\\n' "Package: $1" "Version: $2" 'Architecture: all' 'Maintainer: nobody' 'Description: made up' \\
+                ${3:+"Depends: $3"} >$control
+            dpkg-deb -b $1_$2 $deb
+            { cat $control; printf '%s\\n' "Filename: ./$1_$2.deb" "Size: $(stat -c %s $deb)" \\
+                "SHA256: $(sha256sum <$deb | cut -c-64)" ''; } >>archive/Packages
+            """;
+
+    /** Installs version 1, edits a file, and publishes a new kernel, a new version of that file, and a question. */
+    private static final String PACKAGES = """
+            set -e; umask 022
+            mkdir -p archive gamma.var/apt apt/{srv,etc/dpkg,etc/apt/{apt.conf.d,preferences.d,sources.list.d}} \\
+                apt/var/{lib/dpkg/{info,updates},lib/apt/lists/partial,cache/{apt/archives/partial,debconf},log/apt}
+            : >apt/var/lib/dpkg/status
+            echo 'Acquire::Retries "0"; APT::Sandbox::User "root";' >apt/etc/apt/apt.conf
+            echo "deb [trusted=yes] file:$PWD/archive ./" >apt/etc/apt/sources.list
+            for version in 1 2; do
+                mkdir -p virt_$version/{DEBIAN,srv}
+                echo "# default $version" >virt_$version/srv/virt.conf; echo /srv/virt.conf >virt_$version/DEBIAN/conffiles
+            done
+            publish kernel-1 1; publish kernel 1 kernel-1; publish virt 1; publish asking 1
+            with-apt sh -c 'apt-get update && apt-get -y install kernel virt asking'
+            echo 'listen_tls = 1' >>apt/srv/virt.conf
+            mkdir -p asking_2/DEBIAN
+            printf '%s\\n' 'Template: asking/restart' 'Type: boolean' 'Description: Restart?' >asking_2/DEBIAN/templates
+            printf '%s\\n' '#!/bin/sh' '. /usr/share/debconf/confmodule' 'db_input critical asking/restart' \\
+                '[ $? = 30 ] || { echo The question was shown. >&2; exit 1; }' >asking_2/DEBIAN/postinst
+            chmod +x asking_2/DEBIAN/postinst
+            publish kernel-2 2; publish kernel 2 kernel-2; publish virt 2; publish asking 2
+            echo 'deb [trusted=yes] http://127.0.0.1:PORT/ ./' >apt/etc/apt/sources.list.d/down.list
             """;
 
     private static final String UPDATE = "liveset pool update --state-dir alpha --reach 'reach {host}' ";
@@ -99,7 +144,7 @@ class PoolUpdateIT {
 
     @BeforeEach
     void forgetTheLastUpdate() throws Exception {
-        shell.done("rm -f go; : >done");
+        shell.done("rm -f go; : >done; liveset pool update --state-dir alpha --forget");
     }
 
     @AfterAll
@@ -116,7 +161,8 @@ class PoolUpdateIT {
         assertHas(
                 said, "no disk", "The exit code is 255.", "gamma, which is in maintenance, and has not been rebooted.");
         assertDone("beta", "reboot beta", "gamma");
-        assertHas(fails(UPDATE + REBOOTS + NOTED), "in maintenance, perhaps on purpose: gamma", "gamma beta alpha");
+        assertHas(Files.readString(directory.resolve("gamma.var/liveset-update.log")), "no disk");
+        assertHas(order("status"), "An update has stopped at gamma. Done: beta. Left: gamma, alpha.");
 
         shell.done("touch go; : >done");
         assertHas(succeeds(resumption(said)), "alpha is rebooting");
@@ -134,7 +180,7 @@ class PoolUpdateIT {
         shell.done("rm gamma.up");
         String said = fails(UPDATE + REBOOTS + NOTED);
         shell.done("touch gamma.up");
-        assertHas(said, "No route to gamma", "No host was touched.", "cannot be reached as root: gamma.");
+        assertHas(said, "No route to gamma", "No host was touched.", "gamma cannot be checked: It cannot be reached as root");
 
         order("vm set pinned maintenance=migrate");
         said = fails(UPDATE + REBOOTS + NOTED);
@@ -144,7 +190,7 @@ class PoolUpdateIT {
         order("host cordon alpha");
         said = fails(UPDATE + REBOOTS + NOTED);
         order("host uncordon alpha");
-        assertHas(said, "No host was touched.", "cordoned, so their VMs could not come back: alpha.");
+        assertHas(said, "No host was touched.", "alpha is cordoned, so its VMs could not come back.");
 
         assertHas(fails(UPDATE + NOTED), "--reboot-by");
         assertHas(fails(UPDATE + REBOOTS + NOTED + "delta"), "There is no host 'delta'");
@@ -157,13 +203,51 @@ class PoolUpdateIT {
         String said = fails(UPDATE + "--no-reboot gamma alpha --run 'echo $LIVESET_HOST >>done; [ -e go ] && exit;"
                 + " kill -9 $(cat beta.pid); until liveset host list --state-dir alpha | grep -q \"beta *offline\";"
                 + " do sleep 2; done'");
-        assertHas(said, "no longer online: beta.", "alpha, which has not been touched.");
+        assertHas(said, "no longer online: beta.", "Stopped at gamma");
         assertDone("gamma");
         assertHas(order("progress"), "beta is not online");
 
         shell.done("touch go; rm -f beta.run/*; boot beta");
         order("--wait host on beta");
-        assertHas(succeeds(resumption(said)), "The update is done on alpha.");
+        assertHas(succeeds(resumption(said)), "The update is done on gamma, alpha.");
+    }
+
+    @Test
+    void shouldSkipAHostAndARebootOnlyIfTheirConditionsSayNo() throws Exception {
+        String update = UPDATE + REBOOTS + NOTED + "beta gamma ";
+        assertHas(fails(update + "--only-if no-such-command"), "No host was touched.", "has exited with 127 on beta");
+
+        String said = succeeds(update + "--only-if '[ $LIVESET_HOST = gamma ]' --reboot-if false");
+
+        assertHas(said, "beta is skipped: it has nothing to install.", "The update is done on gamma.");
+        assertDone("gamma");
+    }
+
+    @Test
+    void shouldReallyPatchWithTheCommandOfTheReadme() throws Exception {
+        assumeTrue(shell.type("command -v apt-get && ls /usr/share/debconf/confmodule").code() == 0, "needs Debian");
+        String command = Files.readString(Path.of("..", "README.md")).split("    liveset pool update ", 2)[1]
+                .split("\n\n", 2)[0];
+        assertHas(
+                shell.type("liveset pool update --help").text().replaceAll("\\s", ""), command.replaceAll("\\s", ""));
+        shell.program("with-apt", WITH_APT);
+        shell.program("publish", PUBLISH);
+        shell.done(PACKAGES.replace("PORT", String.valueOf(CliPool.freePort())));
+        String update = "env TERM=xterm liveset pool update --state-dir alpha --reach 'with-apt reach {host}' " + REBOOTS;
+
+        assertHas(fails(update + "gamma " + command), "Connection refused", "has not been rebooted");
+        assertDone();
+        shell.done("rm apt/etc/apt/sources.list.d/down.list");
+        succeeds(update + "gamma " + command);
+
+        assertDone("reboot gamma");
+        assertEquals(
+                "asking 2 ii, kernel 2 ii, kernel-1 1 ii, kernel-2 2 ii, virt 2 ii, ",
+                shell.type("with-apt dpkg-query -W -f '${Package} ${Version} ${db:Status-Abbrev}, '")
+                        .text()
+                        .replace(" ,", ","));
+        assertHas(Files.readString(directory.resolve("apt/srv/virt.conf")), "listen_tls");
+        assertHas(Files.readString(directory.resolve("gamma.var/liveset-update.log")), "Setting up kernel-2");
     }
 
     @Test
@@ -181,10 +265,11 @@ class PoolUpdateIT {
     @Test
     void shouldLetTheCommandFinishAfterABrokenConnection() throws Exception {
         String said = fails(UPDATE + "--no-reboot gamma --run '[ -e go ] || kill -HUP -$(cat session); " + SLOW);
-        assertHas(said, "was lost", "gamma, which is in maintenance. The command may still be running");
+        assertHas(said, "was lost. It may still be running there", "gamma, which is in maintenance");
 
         shell.done(on(resumption(said)) + " >resumed 2>&1 &");
         shell.await("cat resumed", text -> text.contains("An earlier update is still running here."));
+        assertHas(fails(UPDATE + REBOOTS + NOTED + "beta"), "Another update is under way, at gamma.", "--forget");
         shell.done("touch go");
 
         shell.await("cat resumed", text -> text.contains("The update is done on gamma."));
@@ -198,12 +283,12 @@ class PoolUpdateIT {
         shell.await("cat stopped", text -> text.contains("working"));
         shell.done("kill -INT -$(cat group)");
         String said = shell.await("cat stopped", text -> text.contains("To resume: "));
-        assertHas(said, "alpha, which is in maintenance. The command may still be running");
+        assertHas(said, "The update was interrupted.", "alpha, which is in maintenance");
 
         shell.done("touch go alpha.stuck");
         said = fails(resumption(said));
         shell.done("rm alpha.stuck");
-        assertHas(said, "has failed on alpha", "the reboot is not confirmed");
+        assertHas(said, "has failed on alpha", "its reboot is not confirmed");
         assertDone("begin", "end", "begin", "end");
         assertFalse(Files.exists(directory.resolve("alpha/on")));
 
@@ -214,7 +299,7 @@ class PoolUpdateIT {
     void shouldSayWhereItStoppedIfTheNoteForTheLocalBootCannotBeRemoved() throws Exception {
         String said = fails(UPDATE + NOTED + "--reboot-by 'rm alpha/on; mkdir -p alpha/on/full; false' alpha");
         shell.done("rm -r alpha/on");
-        assertHas(said, "has failed on alpha", "Delete ", "the reboot is not confirmed");
+        assertHas(said, "has failed on alpha", "Delete ", "its reboot is not confirmed");
 
         assertHas(succeeds(lineAfter("To bring it back as it is: ", said)), "alpha is online");
     }
