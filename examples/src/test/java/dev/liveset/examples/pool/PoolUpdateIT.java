@@ -229,7 +229,7 @@ class PoolUpdateIT {
         String command = Files.readString(Path.of("..", "README.md")).split("    liveset pool update ", 2)[1]
                 .split("\n\n", 2)[0];
         assertHas(
-                shell.type("liveset pool update --help").text().replaceAll("\\s", ""), command.replaceAll("\\s", ""));
+                shell.type("liveset pool update --help").text().replaceAll("\\s", ""), command.replaceAll("[\\s\\\\]", ""));
         shell.program("with-apt", WITH_APT);
         shell.program("publish", PUBLISH);
         shell.done(PACKAGES.replace("PORT", String.valueOf(CliPool.freePort())));

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.status;
 
+import dev.liveset.member.UpdateStatus;
+import java.util.UUID;
 import dev.liveset.HostId;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
@@ -79,7 +81,29 @@ public final class StatusFormatter {
                 + TextTable.count(view.hosts().size(), "host") + " online"
                 + (leaving.isEmpty() ? "" : " (leaving: " + TextTable.few(leaving) + ")")
                 + view.master().map(master -> ", master " + master.name()).orElse(", no master") + ". " + vmCounts()
-                + "\n" + ha();
+                + "\n" + ha() + update().map(this::describe).orElse("");
+    }
+
+    /** A host that is out does not know how the update has gone on. */
+    private Optional<UpdateStatus> update() {
+        return view.update().filter(update -> !view.isStale() && !update.left().isEmpty());
+    }
+
+    private String describe(UpdateStatus update) {
+        List<String> left = namesOf(update.left());
+        return "\nAn update " + (update.isRunning() ? "is under way" : "has stopped") + " at " + left.get(0) + "."
+                + (update.done().isEmpty() ? "" : " Done: " + TextTable.few(namesOf(update.done())) + ".")
+                + " Left: " + TextTable.few(left) + "."
+                + (update.isRunning() ? "" : "\nRepeat its command to resume it, or run: liveset pool update --forget");
+    }
+
+    private Map<String, Object> updateMap(UpdateStatus update) {
+        return new TreeMap<>(
+                Map.of("running", update.isRunning(), "done", namesOf(update.done()), "left", namesOf(update.left())));
+    }
+
+    private List<String> namesOf(List<UUID> hosts) {
+        return hosts.stream().map(id -> view.host(id).orElseThrow().name()).toList();
     }
 
     private List<String> names(Predicate<HostView> condition) {
@@ -235,6 +259,7 @@ public final class StatusFormatter {
         all.put("ha_enabled", view.haEnabled());
         all.put("ha_host_failures_to_tolerate", view.failuresToTolerate());
         all.put("ha_plan_exists_for", tolerated());
+        update().ifPresent(update -> all.put("update", updateMap(update)));
         all.put("troubles", view.problems().stream().map(this::problemMap).toList());
         all.put("hosts", view.hosts().stream().map(StatusFormatter::hostMap).toList());
         return JsonText.of(all);
