@@ -135,7 +135,11 @@ final class UpdateRun {
         guard.onTurn(host, view);
         boolean reboots = false;
         if (step() != Step.RETURNING || isOut) {
+            String boot = ask(() -> patcher.bootId(host));
             empty(view);
+            if (!boot.equals(ask(() -> patcher.bootId(host)))) {
+                throw failure(host.name() + " has restarted while it was emptied. Find out why before you resume.");
+            }
             requireEmpty();
             enter(Stage.PATCHING);
             ask(() -> {

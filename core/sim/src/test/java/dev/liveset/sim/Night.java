@@ -2,6 +2,11 @@ package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.member.UpdateResult;
+import dev.liveset.member.UpdateProgress;
+import dev.liveset.member.RollingUpdate;
+import dev.liveset.member.Patcher;
+import java.util.stream.IntStream;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.recovery.CommandResult;
@@ -24,13 +29,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One patch night on the shipped defaults. Each host in turn is emptied, by a maintenance or by a plain reboot, and
- * comes back. A hasty operator goes on to the next host before the VMs are back. No command is repeated.
+ * One patch night on the shipped defaults: a {@link RollingUpdate}, or a plain reboot of each host in turn. A hasty
+ * operator reboots the next host before the VMs are back.
  */
 final class Night {
     private static final long SECOND = 1_000_000_000L;
     private static final int BOOT_SECONDS = 60;
     private static final int REJOIN_SECONDS = 3;
+
+    /** For so long the update watches a host that is back. */
+    private static final int CHECK_SECONDS = 10;
+
     private static final int BACKUP_SECONDS = 40;
     private static final double MOST_RATIO = 1.2;
     private static final int[] SMALL = {2, 2, 3, 3, 3, 3, 4, 4, 5, 6};
@@ -68,7 +77,7 @@ final class Night {
                 ? LARGE[(int) (seed / LARGE_EVERY % LARGE.length)]
                 : SMALL[random.nextInt(SMALL.length)];
         usesMaintenance = random.nextBoolean();
-        isHasty = random.nextBoolean();
+        isHasty = random.nextBoolean() && !usesMaintenance;
         migrationSeconds = 3 + random.nextInt(10);
         plan = new NightPool(hosts, random);
         kit = TestPool.of(hosts).withSeed(seed).asShipped();
@@ -93,7 +102,7 @@ final class Night {
                     .filter(vm -> vm.getKey().home() == vm.getValue())
                     .count();
             String title =
-                    hosts + " hosts, " + (isHasty ? "hasty " : "") + (usesMaintenance ? "maintenance" : "reboots");
+                    hosts + " hosts, " + (isHasty ? "hasty " : "") + (usesMaintenance ? "update" : "reboots");
             return new Result(
                     title,
                     judge.harms(),
@@ -159,13 +168,46 @@ final class Night {
 
     private void patchAll() {
         int first = Math.floorMod(master() - random.nextInt(patchedHosts()), hosts);
-        for (int turn = 0; turn < patchedHosts() && dead < 0; turn++) {
-            patch((first + turn) % hosts);
+        List<TestHost> order = IntStream.range(0, patchedHosts())
+                .mapToObj(turn -> kit.hosts().get((first + turn) % hosts))
+                .toList();
+        if (usesMaintenance) {
+            update(order.stream().map(TestHost::id).toList());
+        } else {
+            order.forEach(host -> rebootPlainly(kit.hosts().indexOf(host)));
         }
     }
 
-    private void patch(int index) {
-        TestHost host = kit.hosts().get(index);
+    /** Resumes without a host for whose VMs the test's own packing finds no room either. */
+    private void update(List<UUID> order) {
+        Patcher patcher = new KitPatcher(kit, host -> {}, host -> reboot(kit.hosts().indexOf(host)));
+        UpdateResult result = RollingUpdate.of(kit.client(), patcher)
+                .hosts(order)
+                .onProgress(news -> {
+                    kit.note(news.toString());
+                    if (news.stage() == UpdateProgress.Stage.EMPTYING && news.detail().isEmpty()) {
+                        expect(indexOf(news.host().id()));
+                        neededSeconds += CHECK_SECONDS;
+                    }
+                })
+                .run();
+        kit.note(result.sentence());
+        if (dead < 0 && result.outcome() != UpdateResult.Outcome.DONE) {
+            boolean lacksRoom = !plan.canEmpty(indexOf(result.left().get(0)), intendedLayout());
+            judge.require(lacksRoom, "needless refusal: " + result.sentence());
+            skipped++;
+            if (lacksRoom && result.left().size() > 1) {
+                update(result.left().subList(1, result.left().size()));
+            }
+        }
+    }
+
+    private int indexOf(UUID host) {
+        return kit.hosts().indexOf(kit.host(host));
+    }
+
+    /** Returns where the VMs are once the moves under way have ended. */
+    private Map<Guest, Integer> intendedLayout() {
         Map<Guest, Integer> layout = judge.layout();
         PoolTable table =
                 kit.hosts().get(master()).member().status().orElseThrow().table();
@@ -173,27 +215,25 @@ final class Night {
             VmRecord vm = table.find(VmId.of(guest.id()));
             return (vm.move() == null ? vm.assignment() : vm.move()).host();
         });
-        if (!plan.canEmpty(index, layout)) {
+        return layout;
+    }
+
+    private void rebootPlainly(int index) {
+        if (dead >= 0) {
+            return;
+        } else if (!plan.canEmpty(index, intendedLayout())) {
             skipped++;
             return;
         }
-        expect(layout.keySet().stream()
-                .filter(guest -> layout.get(guest) == index)
-                .toList());
-
+        TestHost host = kit.hosts().get(index);
+        expect(index);
         kit.world().log().add(index, () -> "# is patched");
         PoolOperations operations =
                 kit.hosts().get((index + 1) % hosts).member().operations();
-        boolean isOut = usesMaintenance
-                ? succeeds(operations.beginMaintenance(host.id())) && succeeds(operations.awaitMaintenance(host.id()))
-                : leavesForReboot(index);
-        if (isOut) {
-            reboot(index);
-        }
-        if (usesMaintenance && dead != index) {
-            var rejoined = host.member().rejoin();
-            kit.runUntil(() -> rejoined.isDone() || dead >= 0);
-        }
+        var left = host.member().leaveForReboot();
+        kit.runUntil(() -> left.isDone() || dead == index, Duration.ofMinutes(20));
+        judge.require(dead >= 0 || !left.isCompletedExceptionally(), "needless refusal: " + left);
+        reboot(index);
         if (isHasty) {
             kit.runUntil(() -> dead >= 0 || host.member().protectedIncarnation().isPresent());
             kit.run(Duration.ofSeconds(1 + random.nextInt(30)));
@@ -201,15 +241,21 @@ final class Night {
             var back = operations.awaitReturn(host.id());
             kit.runUntil(() -> back.isDone() || dead >= 0, Duration.ofHours(1));
             kit.world().log().add(index, () -> "# is back: " + back.getNow(null));
-            // Any other result ends the guides' loops.
             judge.require(
                     dead >= 0 || back.join().status() == CommandResult.Status.DONE,
                     "needless refusal: " + back.getNow(null));
         }
     }
 
-    /** Notes what emptying a host of these VMs, and bringing them back, may cost. */
-    private void expect(List<Guest> guests) {
+    /** Notes what emptying a host, and bringing its VMs back, may cost. */
+    private void expect(int index) {
+        if (dead >= 0) {
+            return;
+        }
+        Map<Guest, Integer> layout = intendedLayout();
+        List<Guest> guests = layout.keySet().stream()
+                .filter(guest -> layout.get(guest) == index)
+                .toList();
         long linkSeconds = 0;
         long backupSeconds = 0;
         for (Guest guest : guests) {
@@ -226,13 +272,6 @@ final class Night {
         neededSeconds += Math.max(linkSeconds, backupSeconds) + BOOT_SECONDS + REJOIN_SECONDS + linkSeconds;
     }
 
-    private boolean leavesForReboot(int index) {
-        var left = kit.hosts().get(index).member().leaveForReboot();
-        kit.runUntil(() -> left.isDone() || dead == index, Duration.ofMinutes(20));
-        judge.require(dead >= 0 || !left.isCompletedExceptionally(), "needless refusal: " + left);
-        return true;
-    }
-
     private void reboot(int index) {
         SimHost machine = kit.world().host(index);
         machine.powerOff();
@@ -241,17 +280,6 @@ final class Night {
             machine.powerOn();
         }
         kit.runUntil(() -> dead == index || kit.hosts().get(index).isRunning());
-    }
-
-    private boolean succeeds(CompletableFuture<CommandResult> step) {
-        kit.runUntil(() -> step.isDone() || dead >= 0, Duration.ofHours(1));
-        if (dead >= 0) {
-            kit.run(Duration.ofSeconds(random.nextInt(90))); // The operator notices the death, and calls the night off.
-            return false;
-        }
-        boolean isDone = step.join().status() == CommandResult.Status.DONE;
-        judge.require(isDone, "needless refusal: " + step.join().sentence());
-        return isDone;
     }
 
     private void awaitRest() {

@@ -33,7 +33,7 @@ class NightsTest {
     }
 
     @Test
-    void shouldStopAtAHostThatTakesNoVmsAndNameTheCause() {
+    void shouldStopOnceThePoolCouldKnowThatAPatchHasBrokenAHost() {
         update(true);
     }
 

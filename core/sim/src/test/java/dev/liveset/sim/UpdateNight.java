@@ -1,5 +1,13 @@
 package dev.liveset.sim;
 
+import dev.liveset.member.UpdateResult.Outcome;
+import dev.liveset.member.UpdateResult;
+import dev.liveset.member.UpdateProgress.Stage;
+import dev.liveset.member.UpdateProgress;
+import dev.liveset.member.RollingUpdate;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import dev.liveset.VmId;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.MaintenancePlan.Action;
@@ -29,10 +37,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * One rolling update on the shipped defaults, as a program would run it: a plan for all hosts, and then a maintenance,
- * a reboot and the return for each. It ends at the first failure.
- */
+/** One {@link RollingUpdate} on the shipped defaults, which is held against its plan, or whose patch breaks a host. */
 final class UpdateNight implements InspectingHypervisor.Troubles {
     private static final int[] HOSTS = {2, 2, 3, 3, 3, 3, 4, 4, 5, 6};
     private static final Duration BACKUP = Duration.ofSeconds(40);
@@ -40,16 +45,21 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
     /** The pool learns of a new job or a paused guest within this time. */
     private static final Duration NOTICED = Duration.ofSeconds(4);
 
-    /** What an update has broken on a host, and the words that name it. */
+    /** What a patch breaks, the words that name it, and how long the pool may take to learn of it. */
     enum Damage {
-        ARRIVALS("Host key verification failed"),
-        STARTS("lacks something that it needs to start"),
-        LISTINGS("Failed to connect socket");
+        /** Only a VM that returns can show this, so it hits such a host, at once. */
+        ARRIVALS("Host key verification failed", 0),
+        STARTS("lacks something that it needs to start|fails the start check", 5),
+        LISTINGS("Failed to connect socket|hypervisor that does not respond", 40),
+        DEATH("no longer online|not responding|not online|No route", 10),
+        CRASH("no longer online|not responding|have restarted", 10);
 
-        final String words;
+        final Pattern words;
+        final int noticedSeconds;
 
-        Damage(String words) {
-            this.words = words;
+        Damage(String words, int noticedSeconds) {
+            this.words = Pattern.compile(words);
+            this.noticedSeconds = noticedSeconds;
         }
     }
 
@@ -65,7 +75,13 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
     private final Map<UUID, Long> backupEndNanos = new HashMap<>();
     private final Map<String, Integer> counts = new TreeMap<>();
     private final Damage damage;
+
+    /** How long after the host's return the damage strikes; 0 for at its boot. */
+    private final int delaySeconds;
+
+    private int patched = -1;
     private int damaged = -1;
+    private long knownNanos = Long.MAX_VALUE;
 
     UpdateNight(long seed) {
         random = new Random(SimRandom.mix(seed, 94));
@@ -73,6 +89,9 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
         pool = new NightPool(hosts, random);
         guests = pool.guests().stream().collect(Collectors.toMap(Guest::id, Function.identity()));
         damage = Damage.values()[random.nextInt(Damage.values().length)];
+        delaySeconds = damage == Damage.ARRIVALS || damage.compareTo(Damage.DEATH) < 0 && random.nextBoolean()
+                ? 0
+                : 1 + random.nextInt(300);
         kit = TestPool.of(hosts).withSeed(seed).asShipped();
         judge = new NightJudge(kit.world(), pool);
     }
@@ -87,7 +106,7 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
     @Override
     public String againstArrivals(int host) {
-        return host == damaged && damage == Damage.ARRIVALS ? damage.words : "";
+        return host == damaged && damage == Damage.ARRIVALS ? "Host key verification failed" : "";
     }
 
     @Override
@@ -97,7 +116,7 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
     @Override
     public String againstListings(int host) {
-        return host == damaged && damage == Damage.LISTINGS ? damage.words : "";
+        return host == damaged && damage == Damage.LISTINGS ? "Failed to connect socket" : "";
     }
 
     Result play(boolean withDamage) {
@@ -119,7 +138,7 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
                         false, "BROKEN: " + e.getMessage().lines().findFirst().orElse(""));
             }
             return new Result(
-                    hosts + " hosts" + (withDamage ? ", " + damage : ""),
+                    hosts + " hosts" + (withDamage ? ", " + damage + " after " + delaySeconds + " s" : ""),
                     judge.harms(),
                     counts,
                     world.log().lines());
@@ -133,31 +152,50 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
             }
         }
         kit.run(NOTICED);
-        List<MaintenancePlan> series = kit.await(operationsBeside(0)
-                .planMaintenance(order.stream().map(this::idOf).toList()));
-        for (int turn = 0; turn < hosts; turn++) {
-            int host = order.get(turn);
-            beginBackups(host);
-            MaintenancePlan latest = kit.await(operationsBeside(host).planMaintenance(idOf(host)));
-            Map<Guest, Integer> before = judge.layout();
-            Map<Guest, Integer> boots = boots();
-            Map<UUID, Long> backups = Map.copyOf(backupEndNanos);
-            kit.note("plan for all: " + series.get(turn)).note("plan for one: " + latest);
-            CommandResult out = empty(host);
-            compare("all", series.get(turn), host, out, before, boots);
+        List<MaintenancePlan> series = plan(order);
+        int possible = (int) series.stream()
+                .takeWhile(plan -> plan.verdict().status() == Status.DONE)
+                .count();
+        AtomicReference<Consumer<CommandResult>> turn = new AtomicReference<>();
+        if (possible > 0) {
+            UpdateResult result = update(order.subList(0, possible), host -> turn.getAndSet(null).accept(CommandResult.OK))
+                    .onProgress(news -> {
+                        if (begins(news, Stage.EMPTYING)) {
+                            turn.set(watch(series.get(news.turn() - 1), indexOf(news.host().id())));
+                        }
+                    })
+                    .run();
+            if (result.outcome() != Outcome.DONE) {
+                judge.require(false, "needless refusal: " + result.sentence());
+                return;
+            }
+        }
+        if (possible < hosts) {
+            // The update refuses this host, so only a maintenance by hand shows whether the plan was right.
+            int host = order.get(possible);
+            Consumer<CommandResult> comparison = watch(series.get(possible), host);
+            CommandResult begun = await(operations().beginMaintenance(idOf(host)));
+            comparison.accept(begun.status() == Status.DONE ? await(operations().awaitMaintenance(idOf(host))) : begun);
+        }
+    }
+
+    /** Called before a maintenance. Returns what compares its outcome with the plans. */
+    private Consumer<CommandResult> watch(MaintenancePlan ofAll, int host) {
+        beginBackups(host);
+        MaintenancePlan latest = kit.await(operations().planMaintenance(idOf(host)));
+        Map<Guest, Integer> before = judge.layout();
+        Map<Guest, Integer> boots = boots();
+        Map<UUID, Long> backups = Map.copyOf(backupEndNanos);
+        kit.note("plan for all: " + ofAll).note("plan for one: " + latest);
+        return out -> {
+            compare("all", ofAll, host, out, before, boots);
             compare("one", latest, host, out, before, boots);
             latest.steps()
                     .forEach(step -> judge.require(
                             step.action() == Action.IN_THE_WAY
                                     || (step.action() == Action.WAIT) == backups.containsKey(step.vm()),
                             "a backup and the plan disagree: " + step));
-            if (out.status() != Status.DONE) {
-                return;
-            }
-            reboot(host);
-            CommandResult back = bringBack(host);
-            judge.require(back.status() == Status.DONE, "needless refusal: " + back);
-        }
+        };
     }
 
     private void beginBackups(int host) {
@@ -213,80 +251,142 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
                 : step.why().contains("restarts") ? Action.RESTART : Action.MIGRATE;
     }
 
-    /** The damage hits a host whose VMs must migrate back, because no other could show it. */
     private void playWithDamage(List<Integer> order) {
-        int first = random.nextInt(hosts);
-        for (int turn = 0; turn < 2 * hosts; turn++) {
-            int host = order.get(turn % hosts);
-            if (empty(host).status() != Status.DONE) {
-                continue;
-            }
-            boolean hasReturns =
-                    judge.layout().keySet().stream().anyMatch(guest -> guest.home() == host && guest.migrates());
-            damaged = turn >= first && hasReturns ? host : -1;
-            reboot(host);
-            CommandResult back = bringBack(host);
-            if (damaged < 0) {
-                judge.require(back.status() == Status.DONE, "needless refusal: " + back);
-            } else {
-                judgeFailure(back);
-                return;
-            }
+        List<Integer> possible = possible(order);
+        if (possible.isEmpty()) {
+            count("noHostToDamage");
+            return;
         }
-        count("noHostToDamage");
+        int first = random.nextInt(Math.max(1, possible.size() - 1));
+        AtomicReference<CompletableFuture<CommandResult>> ownWait = new AtomicReference<>();
+        UpdateResult result = update(possible, host -> install(kit.hosts().indexOf(host), possible.indexOf(kit.hosts().indexOf(host)) >= first))
+                .onProgress(news -> {
+                    kit.note(news.toString());
+                    int host = indexOf(news.host().id());
+                    if (host != patched && (begins(news, Stage.EMPTYING) || begins(news, Stage.REBOOTING))) {
+                        judge.require(now() < knownNanos, "goes on: " + news);
+                    } else if (host == patched && begins(news, Stage.CHECKING) && delaySeconds > 0) {
+                        kit.world().queue().after(delaySeconds * 1_000_000_000L, this::strike);
+                    } else if (host == damaged && begins(news, Stage.RETURNING) && damage == Damage.LISTINGS) {
+                        // A host without a hypervisor does not join, so only that host can know why.
+                        kit.runUntil(kit.hosts().get(host)::isRunning).run(NOTICED);
+                        ownWait.set(kit.hosts().get(host).member().operations().awaitReturn(idOf(host)));
+                    }
+                })
+                .run();
+        kit.note(result.sentence());
+        if (result.outcome() == Outcome.DONE || damaged < 0) {
+            judge.require(result.outcome() == Outcome.DONE, "needless refusal: " + result.sentence());
+            judge.require(now() < knownNanos, "unnoticed: " + result.sentence());
+            count("doneBeforeTheDamage");
+            return;
+        }
+        count(damage + (delaySeconds > 0 ? ":later" : ":atOnce"));
+        judgeCause(ownWait.get() == null ? result.sentence() : await(ownWait.get()).sentence());
+        resumeAfterRepair(result);
     }
 
-    private void judgeFailure(CommandResult back) {
-        int host = damaged;
-        count(damage.name());
-        judge.require(back.status() != Status.DONE, "unnoticed: " + back);
-        judge.require(back.sentence().contains(damage.words), "wrong cause: " + back);
-        for (Damage other : Damage.values()) {
-            judge.require(other == damage || !back.sentence().contains(other.words), "invented cause: " + back);
+    /** A patch takes up to two minutes. */
+    private void install(int host, boolean isBad) {
+        kit.run(Duration.ofSeconds(random.nextInt(120)));
+        boolean hasReturns = pool.guests().stream().anyMatch(guest -> guest.home() == host && guest.migrates());
+        if (isBad && patched < 0 && (hasReturns || damage != Damage.ARRIVALS)) {
+            patched = host;
+            if (delaySeconds == 0) {
+                strike();
+            }
+        }
+    }
+
+    private void strike() {
+        damaged = patched;
+        knownNanos = now() + damage.noticedSeconds * 1_000_000_000L;
+        kit.world().log().add(damaged, () -> "# is damaged: " + damage);
+        SimHost machine = kit.world().host(damaged);
+        if (damage == Damage.DEATH || damage == Damage.CRASH) {
+            machine.powerOff();
+        }
+        if (damage == Damage.CRASH) {
+            machine.powerOn();
+        }
+    }
+
+    /** Late damage can also show in the turn of another host, whose VMs then find no place. */
+    private void judgeCause(String sentence) {
+        if (delaySeconds > 0) {
+            count(damage.words.matcher(sentence).find() ? "lateCauseNamed" : "lateCauseNotNamed");
+            return;
+        }
+        for (Damage other : List.of(Damage.ARRIVALS, Damage.STARTS, Damage.LISTINGS)) {
+            judge.require(other.words.matcher(sentence).find() == (other == damage), "wrong cause: " + sentence);
         }
         judge.layout()
                 .forEach((guest, on) ->
                         judge.require(on != NightPool.DOWN || guest.kind() == Kind.PINNED, "down: " + guest.name()));
-        if (damage != Damage.LISTINGS) {
+        if (sentence.contains("are not back")) {
             judge.require(
-                    kit.await(kit.hosts().get(host).member().view()).vms().stream()
+                    kit.await(kit.hosts().get(damaged).member().view()).vms().stream()
                             .map(VmView::whyNotMoved)
                             .flatMap(Optional::stream)
-                            .anyMatch(why -> back.sentence().contains(why.message())),
-                    "no VM has the reason of: " + back);
+                            .anyMatch(why -> sentence.contains(why.message())),
+                    "no VM has the reason of: " + sentence);
         }
+    }
 
+    private void resumeAfterRepair(UpdateResult stopped) {
+        if (damage == Damage.DEATH) {
+            kit.world().host(damaged).powerOn();
+        }
         damaged = -1;
-        kit.run(NOTICED);
-        if (back.sentence().contains("then start it")) {
+        kit.run(delaySeconds > 0 ? Duration.ofMinutes(5) : NOTICED);
+        if (stopped.sentence().contains("then start it") || delaySeconds > 0) {
             judge.layout().entrySet().stream()
                     .filter(vm ->
                             vm.getValue() == NightPool.DOWN && !vm.getKey().isProtected())
-                    .forEach(vm ->
-                            await(operationsBeside(host).start(vm.getKey().id()).written()));
+                    .forEach(vm -> await(operations().start(vm.getKey().id()).written()));
         }
-        CommandResult repaired = bringBack(host);
-        judge.require(repaired.status() == Status.DONE, "not back after the repair: " + repaired);
+        kit.run(Duration.ofMinutes(1));
+        List<Integer> left = possible(stopped.left().stream().map(this::indexOf).toList());
+        if (!left.isEmpty()) {
+            UpdateResult resumed = update(left, host -> {}).run();
+            judge.require(resumed.outcome() == Outcome.DONE, "not resumed after the repair: " + resumed.sentence());
+            count("resumed");
+        }
     }
 
-    private CommandResult empty(int host) {
-        CommandResult begun = await(operationsBeside(host).beginMaintenance(idOf(host)));
-        return begun.status() == Status.DONE ? await(operationsBeside(host).awaitMaintenance(idOf(host))) : begun;
+    /** Leaves out the hosts that the plan says cannot be emptied. */
+    private List<Integer> possible(List<Integer> order) {
+        return plan(order).stream()
+                .filter(plan -> plan.verdict().status() == Status.DONE)
+                .map(plan -> indexOf(plan.host()))
+                .toList();
     }
 
-    private void reboot(int host) {
-        SimHost machine = kit.world().host(host);
-        machine.powerOff();
-        machine.powerOn();
-        kit.runUntil(() -> kit.hosts().get(host).isRunning());
+    private List<MaintenancePlan> plan(List<Integer> order) {
+        try {
+            return update(order, host -> {}).plan().maintenances();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
-    private CommandResult bringBack(int host) {
-        await(operationsBeside(host).endMaintenance(idOf(host))).orThrow();
-        // A host without a hypervisor does not join, so only that host can know why.
-        boolean asksItself = host == damaged && damage == Damage.LISTINGS;
-        return await((asksItself ? kit.hosts().get(host).member().operations() : operationsBeside(host))
-                .awaitReturn(idOf(host)));
+    private RollingUpdate update(List<Integer> order, Consumer<TestHost> patch) {
+        KitPatcher patcher = new KitPatcher(kit, patch, host -> {
+            SimHost machine = kit.world().host(kit.hosts().indexOf(host));
+            machine.powerOff();
+            machine.powerOn();
+        });
+        return RollingUpdate.of(kit.client(), patcher)
+                .hosts(order.stream().map(this::idOf).toList())
+                .onProgress(news -> kit.note(news.toString()));
+    }
+
+    private static boolean begins(UpdateProgress news, Stage stage) {
+        return news.stage() == stage && news.detail().isEmpty();
+    }
+
+    private long now() {
+        return kit.world().queue().now();
     }
 
     private CommandResult await(CompletableFuture<CommandResult> step) {
@@ -303,8 +403,12 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
         counts.merge(what, 1, Integer::sum);
     }
 
-    private PoolOperations operationsBeside(int host) {
-        return kit.hosts().get((host + 1) % hosts).member().operations();
+    private PoolOperations operations() {
+        return kit.client().operations();
+    }
+
+    private int indexOf(UUID host) {
+        return kit.hosts().indexOf(kit.host(host));
     }
 
     private UUID idOf(int host) {

@@ -217,6 +217,19 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    void shouldNotPatchAHostThatHasFailedWhileItWasEmptied() {
+        backupEnd = Instant.MAX;
+        RollingUpdate update = update().hosts(ids("h2")).onProgress(news -> {
+            if (news.detail().contains(BACKUP) && facts.add("failed")) {
+                backupEnd = Instant.MIN;
+                pool.play("reset h2");
+            }
+        });
+
+        assertStops(update, "has not been patched");
+    }
+
+    @Test
     void shouldGiveBackAnUnpatchedHostIfAnotherFailsWhileItIsEmptied() {
         backupEnd = Instant.MAX;
         RollingUpdate update = update().onProgress(news -> {
@@ -317,9 +330,8 @@ class RollingUpdateTest implements Patcher {
 
     @Test
     void shouldTakeDownAGuestOutsideThePoolOnlyIfThatIsAllowed() throws Exception {
-        UUID guest = new UUID(9, 9);
-        pool.host("h1").startVm(guest);
-        pool.run(Duration.ofSeconds(5));
+        pool.play("run-foreign-vm h1").run(Duration.ofSeconds(5));
+        UUID guest = pool.host("h1").hypervisor().running().iterator().next().uuid();
 
         assertRefused(update(), "h1 would take down guests outside the pool: " + guest);
         assertEquals(List.of(), update().withoutReboot().plan().refusals());

@@ -1,5 +1,11 @@
 package dev.liveset.sim.years;
 
+import dev.liveset.member.UpdateResult;
+import dev.liveset.member.UpdateProgress;
+import dev.liveset.member.RollingUpdate;
+import dev.liveset.member.Patcher;
+import dev.liveset.sim.KitPatcher;
+import java.util.UUID;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem;
 import dev.liveset.member.RestartRisk;
@@ -41,13 +47,37 @@ record HostWork(TestPool kit, Site site, Judge judge, Operator operator) {
     }
 
     void patchNight() {
-        forSome(host -> {
-            operator.enterMaintenance(host);
-            operator.pass(operator.between(5, 60));
+        List<UUID> hosts =
+                someHosts().stream().filter(this::canSpare).map(TestHost::id).toList();
+        if (hosts.isEmpty()) {
+            return;
+        }
+        Patcher patcher = new KitPatcher(kit, host -> operator.pass(operator.between(5, 60)), host -> {
             operator.switchOff(host);
             operator.powerOn(host);
-            operator.endMaintenance(host);
         });
+        RollingUpdate update = RollingUpdate.of(kit.client(), patcher).hosts(hosts).onProgress(this::expect);
+        UpdateResult result = (site.has(Fact.TARGET_CHOSEN) ? update.anyway() : update).run();
+        if (result.outcome() != UpdateResult.Outcome.DONE) {
+            judge.require(false, Kind.NEEDLESS_REFUSAL, "pool update", result.sentence());
+            throw new Operator.Stuck();
+        }
+    }
+
+    private void expect(UpdateProgress news) {
+        kit.note("update: " + news);
+        TestHost host = kit.host(news.host().id());
+        if (news.detail().isEmpty()) {
+            switch (news.stage()) {
+                case EMPTYING -> {
+                    operator.willLeave(host, Absence.MAINTENANCE);
+                    judge.expectEvent(JournalEvent.Type.HOST_MAINTENANCE, host.id());
+                }
+                case RETURNING -> judge.expectEvent(JournalEvent.Type.HOST_JOINED, host.id());
+                case CHECKING -> operator.awaitOnline(host);
+                default -> {}
+            }
+        }
     }
 
     void reboots() {
