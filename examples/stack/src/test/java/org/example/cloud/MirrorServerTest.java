@@ -185,13 +185,7 @@ class MirrorServerTest {
             awaitMirroredVms();
 
             list(second, fourth, first, third);
-            for (Host host : List.of(fourth, first, third)) {
-                empty(host, pool.operations());
-                host.shutDown();
-                host.boot("office");
-                pool.operations().endMaintenance(host.machine.id).get().orThrow();
-                pool.operations().awaitReturn(host.machine.id).get().orThrow();
-            }
+            update(first, third, fourth);
 
             awaitMirroredVms();
             awaitEqual(
@@ -217,6 +211,30 @@ class MirrorServerTest {
         pool.admit(host.machine.id, name, host.machine.address).get();
         host.machine.member.joined().get();
         return host;
+    }
+
+    /** The server's program leaves a file for each reboot. */
+    private void update(Host... all) throws Exception {
+        Path program = Files.writeString(directory.resolve("machine"), """
+                #!/bin/sh
+                cd "${0%/*}"
+                case $1 in boot-id) cat $2.boot ;; reboot) touch $2.reboot ;; patch) echo $2 >>patched ;; esac
+                """);
+        assertTrue(program.toFile().setExecutable(true));
+        for (Host host : all) {
+            write(host.machine.name + ".boot", List.of("first"));
+        }
+        killServer();
+        write("update", List.of("a new kernel"));
+        startServer();
+        for (Host host : all) {
+            awaitEqual(() -> List.of("true"), () -> List.of("" + Files.exists(directory.resolve(host.machine.name + ".reboot"))));
+            host.shutDown();
+            host.boot("office");
+            write(host.machine.name + ".boot", List.of("second"));
+        }
+        awaitEqual(() -> List.of("The update is done on kvm1, kvm3, kvm4."), () -> lines("updated"));
+        assertEquals(List.of("kvm1", "kvm3", "kvm4"), lines("patched"));
     }
 
     private static void empty(Host host, PoolOperations pool) throws Exception {

@@ -28,13 +28,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Mirrors a pool's VMs and events, and keeps a list of VMs running. It may be killed at any time. Its directory has:
+ * Mirrors a pool's VMs and events, keeps a list of VMs running, and patches the hosts. It may be killed at any time. Its directory has:
  *
  * <ul>
- *   <li>{@code server.p12}: its key, and the certificates of the hosts or of their authority;
+ *   <li>{@code server.p12}: its key, and the certificates of the hosts or of their authority; see {@link Tls};
  *   <li>{@code hosts}: a line {@code NAME URL} for each {@link Relay}, such as {@code kvm1 https://kvm1:8443/liveset};
  *   <li>{@code desired}: a line {@code UUID NAME MIB on|off} for each VM that the server manages;
- *   <li>{@code vms} and {@code events}: the mirror, which the server writes.
+ *   <li>{@code update}: the name of an update that is due, and {@code machine}: a program that takes {@code patch},
+ *       {@code reboot} or {@code boot-id}, and a host's name;
+ *   <li>{@code vms}, {@code events} and {@code updated}: the mirror and the last update's result, which the server writes.
  * </ul>
  */
 public final class MirrorServer {
@@ -54,6 +56,7 @@ public final class MirrorServer {
             }
         });
         while (true) {
+            new Updates(directory).runIfOrdered(pool.as("the management server"));
             TimeUnit.MINUTES.sleep(1);
             journal.problem().or(views::problem).ifPresent(System.out::println);
         }

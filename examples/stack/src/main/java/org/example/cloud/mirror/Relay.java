@@ -20,6 +20,7 @@ public final class Relay {
 
     /** Takes the address and port to listen on, the key store and the daemon's state directory. */
     public static void main(String[] arguments) throws Exception {
+        System.setProperty("sun.net.httpserver.nodelay", "true"); // Otherwise each reply waits 40 ms for an ACK.
         SSLContext tls = Tls.from(Path.of(arguments[2]), System.getenv("KEYSTORE_PASSWORD"));
         InetSocketAddress address = new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1]));
         start(address, tls, PoolClient.connect(Path.of(arguments[3])));

@@ -8,7 +8,17 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads a PKCS #12 file with this machine's key, and the certificates of those whom it trusts. */
+/**
+ * Reads a PKCS #12 file with this machine's key, and the certificates of those whom it trusts. A host's certificate must
+ * name the host as its URL does. Java trusts only what {@code keytool} has imported, and not what {@code openssl pkcs12
+ * -certfile} adds. For the server to trust kvm1, and likewise the other way round:
+ *
+ * <pre>
+ * keytool -keystore kvm1.p12 -genkeypair -keyalg EC -validity 3650 -alias kvm1 -dname CN=kvm1 -ext san=dns:kvm1
+ * keytool -keystore kvm1.p12 -exportcert -alias kvm1 -file kvm1.crt
+ * keytool -keystore server.p12 -importcert -alias kvm1 -file kvm1.crt
+ * </pre>
+ */
 public final class Tls {
     private Tls() {}
 
