@@ -2,13 +2,12 @@ package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.member.UpdateResult;
-import dev.liveset.member.UpdateProgress;
-import dev.liveset.member.RollingUpdate;
-import dev.liveset.member.Patcher;
-import java.util.stream.IntStream;
 import dev.liveset.VmId;
+import dev.liveset.member.Patcher;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.RollingUpdate;
+import dev.liveset.member.UpdateProgress;
+import dev.liveset.member.UpdateResult;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmBusyException;
@@ -26,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * One patch night on the shipped defaults: a {@link RollingUpdate}, or a plain reboot of each host in turn. A hasty
@@ -101,8 +100,7 @@ final class Night {
             long atHome = judge.layout().entrySet().stream()
                     .filter(vm -> vm.getKey().home() == vm.getValue())
                     .count();
-            String title =
-                    hosts + " hosts, " + (isHasty ? "hasty " : "") + (usesMaintenance ? "update" : "reboots");
+            String title = hosts + " hosts, " + (isHasty ? "hasty " : "") + (usesMaintenance ? "update" : "reboots");
             return new Result(
                     title,
                     judge.harms(),
@@ -180,12 +178,14 @@ final class Night {
 
     /** Resumes without a host for whose VMs the test's own packing finds no room either. */
     private void update(List<UUID> order) {
-        Patcher patcher = new KitPatcher(kit, host -> {}, host -> reboot(kit.hosts().indexOf(host)));
+        Patcher patcher =
+                new KitPatcher(kit, host -> {}, host -> reboot(kit.hosts().indexOf(host)));
         UpdateResult result = RollingUpdate.of(kit.client(), patcher)
                 .hosts(order)
                 .onProgress(news -> {
                     kit.note(news.toString());
-                    if (news.stage() == UpdateProgress.Stage.EMPTYING && news.detail().isEmpty()) {
+                    if (news.stage() == UpdateProgress.Stage.EMPTYING
+                            && news.detail().isEmpty()) {
                         expect(indexOf(news.host().id()));
                         neededSeconds += CHECK_SECONDS;
                     }

@@ -1,17 +1,14 @@
 package dev.liveset.sim;
 
-import dev.liveset.member.UpdateResult.Outcome;
-import dev.liveset.member.UpdateResult;
-import dev.liveset.member.UpdateProgress.Stage;
-import dev.liveset.member.UpdateProgress;
-import dev.liveset.member.RollingUpdate;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import dev.liveset.VmId;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.MaintenancePlan.Action;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.RollingUpdate;
+import dev.liveset.member.UpdateProgress;
+import dev.liveset.member.UpdateProgress.Stage;
+import dev.liveset.member.UpdateResult;
+import dev.liveset.member.UpdateResult.Outcome;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -33,7 +30,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -158,10 +158,14 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
                 .count();
         AtomicReference<Consumer<CommandResult>> turn = new AtomicReference<>();
         if (possible > 0) {
-            UpdateResult result = update(order.subList(0, possible), host -> turn.getAndSet(null).accept(CommandResult.OK))
+            UpdateResult result = update(
+                            order.subList(0, possible),
+                            host -> turn.getAndSet(null).accept(CommandResult.OK))
                     .onProgress(news -> {
                         if (begins(news, Stage.EMPTYING)) {
-                            turn.set(watch(series.get(news.turn() - 1), indexOf(news.host().id())));
+                            turn.set(watch(
+                                    series.get(news.turn() - 1),
+                                    indexOf(news.host().id())));
                         }
                     })
                     .run();
@@ -259,7 +263,11 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
         }
         int first = random.nextInt(Math.max(1, possible.size() - 1));
         AtomicReference<CompletableFuture<CommandResult>> ownWait = new AtomicReference<>();
-        UpdateResult result = update(possible, host -> install(kit.hosts().indexOf(host), possible.indexOf(kit.hosts().indexOf(host)) >= first))
+        UpdateResult result = update(
+                        possible,
+                        host -> install(
+                                kit.hosts().indexOf(host),
+                                possible.indexOf(kit.hosts().indexOf(host)) >= first))
                 .onProgress(news -> {
                     kit.note(news.toString());
                     int host = indexOf(news.host().id());
@@ -282,7 +290,8 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
             return;
         }
         count(damage + (delaySeconds > 0 ? ":later" : ":atOnce"));
-        judgeCause(ownWait.get() == null ? result.sentence() : await(ownWait.get()).sentence());
+        judgeCause(
+                ownWait.get() == null ? result.sentence() : await(ownWait.get()).sentence());
         resumeAfterRepair(result);
     }
 

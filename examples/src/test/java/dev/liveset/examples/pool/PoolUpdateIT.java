@@ -180,7 +180,11 @@ class PoolUpdateIT {
         shell.done("rm gamma.up");
         String said = fails(UPDATE + REBOOTS + NOTED);
         shell.done("touch gamma.up");
-        assertHas(said, "No route to gamma", "No host was touched.", "gamma cannot be checked: It cannot be reached as root");
+        assertHas(
+                said,
+                "No route to gamma",
+                "No host was touched.",
+                "gamma cannot be checked: It cannot be reached as root");
 
         order("vm set pinned maintenance=migrate");
         said = fails(UPDATE + REBOOTS + NOTED);
@@ -205,6 +209,7 @@ class PoolUpdateIT {
                 + " do sleep 2; done'");
         assertHas(said, "no longer online: beta.", "Stopped at gamma");
         assertDone("gamma");
+        order("--wait host on gamma");
         assertHas(order("progress"), "beta is not online");
 
         shell.done("touch go; rm -f beta.run/*; boot beta");
@@ -225,15 +230,22 @@ class PoolUpdateIT {
 
     @Test
     void shouldReallyPatchWithTheCommandOfTheReadme() throws Exception {
-        assumeTrue(shell.type("command -v apt-get && ls /usr/share/debconf/confmodule").code() == 0, "needs Debian");
-        String command = Files.readString(Path.of("..", "README.md")).split("    liveset pool update ", 2)[1]
+        assumeTrue(
+                shell.type("command -v apt-get && ls /usr/share/debconf/confmodule")
+                                .code()
+                        == 0,
+                "needs Debian");
+        String command = Files.readString(Path.of("..", "README.md"))
+                .split("    liveset pool update ", 2)[1]
                 .split("\n\n", 2)[0];
         assertHas(
-                shell.type("liveset pool update --help").text().replaceAll("\\s", ""), command.replaceAll("[\\s\\\\]", ""));
+                shell.type("liveset pool update --help").text().replaceAll("\\s", ""),
+                command.replaceAll("[\\s\\\\]", ""));
         shell.program("with-apt", WITH_APT);
         shell.program("publish", PUBLISH);
         shell.done(PACKAGES.replace("PORT", String.valueOf(CliPool.freePort())));
-        String update = "env TERM=xterm liveset pool update --state-dir alpha --reach 'with-apt reach {host}' " + REBOOTS;
+        String update =
+                "env TERM=xterm liveset pool update --state-dir alpha --reach 'with-apt reach {host}' " + REBOOTS;
 
         assertHas(fails(update + "gamma " + command), "Connection refused", "has not been rebooted");
         assertDone();

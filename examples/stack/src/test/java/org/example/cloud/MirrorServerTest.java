@@ -228,7 +228,9 @@ class MirrorServerTest {
         write("update", List.of("a new kernel"));
         startServer();
         for (Host host : all) {
-            awaitEqual(() -> List.of("true"), () -> List.of("" + Files.exists(directory.resolve(host.machine.name + ".reboot"))));
+            awaitEqual(
+                    () -> List.of("true"),
+                    () -> List.of("" + Files.exists(directory.resolve(host.machine.name + ".reboot"))));
             host.shutDown();
             host.boot("office");
             write(host.machine.name + ".boot", List.of("second"));

@@ -1,14 +1,13 @@
 package dev.liveset.sim.years;
 
-import dev.liveset.member.UpdateResult;
-import dev.liveset.member.UpdateProgress;
-import dev.liveset.member.RollingUpdate;
-import dev.liveset.member.Patcher;
-import dev.liveset.sim.KitPatcher;
-import java.util.UUID;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Patcher;
 import dev.liveset.member.Problem;
 import dev.liveset.member.RestartRisk;
+import dev.liveset.member.RollingUpdate;
+import dev.liveset.member.UpdateProgress;
+import dev.liveset.member.UpdateResult;
+import dev.liveset.sim.KitPatcher;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Finding.Kind;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** The episodes of planned work on hosts. */
@@ -56,7 +56,8 @@ record HostWork(TestPool kit, Site site, Judge judge, Operator operator) {
             operator.switchOff(host);
             operator.powerOn(host);
         });
-        RollingUpdate update = RollingUpdate.of(kit.client(), patcher).hosts(hosts).onProgress(this::expect);
+        RollingUpdate update =
+                RollingUpdate.of(kit.client(), patcher).hosts(hosts).onProgress(this::expect);
         UpdateResult result = (site.has(Fact.TARGET_CHOSEN) ? update.anyway() : update).run();
         if (result.outcome() != UpdateResult.Outcome.DONE) {
             judge.require(false, Kind.NEEDLESS_REFUSAL, "pool update", result.sentence());

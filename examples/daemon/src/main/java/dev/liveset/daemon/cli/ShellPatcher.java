@@ -47,7 +47,8 @@ final class ShellPatcher implements Patcher {
             """;
 
     private static final String GUESTS = "timeout 60 virsh -r -q list --uuid --name 2>/dev/null";
-    private static final Pattern GUEST = Pattern.compile("(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) +(.+)");
+    private static final Pattern GUEST =
+            Pattern.compile("(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) +(.+)");
     private static final UUID DOMAIN_0 = new UUID(0, 0);
 
     /** The operator's commands. The two conditions may be null. */

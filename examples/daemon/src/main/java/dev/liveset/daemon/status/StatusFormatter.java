@@ -1,7 +1,5 @@
 package dev.liveset.daemon.status;
 
-import dev.liveset.member.UpdateStatus;
-import java.util.UUID;
 import dev.liveset.HostId;
 import dev.liveset.daemon.support.JsonText;
 import dev.liveset.daemon.support.PlainText;
@@ -9,6 +7,7 @@ import dev.liveset.daemon.support.TextTable;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.member.UpdateStatus;
 import dev.liveset.member.VmView;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
