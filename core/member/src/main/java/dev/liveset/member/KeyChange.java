@@ -41,7 +41,7 @@ public final class KeyChange {
 
         /**
          * {@linkplain PoolOperations#pauseRebalancing Pauses rebalancing}, waits until the host has no
-         * {@link Member#restartRisks}, {@linkplain KeyFiles#store stores} {@link KeyChange#keysAt} there,
+         * {@link Member#restartRisks}, {@linkplain dev.liveset.runtime.KeyFiles#store stores} {@link KeyChange#keysAt} there,
          * {@linkplain Member#handOver restarts} its
          * member with them, and waits until that has joined.
          */

@@ -16,6 +16,7 @@ import dev.liveset.member.KeyChange.Stage;
 import dev.liveset.observer.PoolObserver;
 import dev.liveset.observer.udp.UdpPoolObserver;
 import dev.liveset.runtime.FileStatefileVdi;
+import dev.liveset.runtime.KeyFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -112,6 +112,7 @@ class OnePoolTest {
         try (Member member = new TestMachine(root, "h", new UUID(2, 1))
                 .builder()
                 .statefile("ceph")
+                .keys(PoolKeys.random())
                 .statefiles(place -> new StallingDisk(FileStatefileVdi.open(file)))
                 .createIfMissing("new", TimingPresets.from(Duration.ofSeconds(3)), 1)
                 .join()

@@ -62,6 +62,8 @@ final class MachinePool implements AutoCloseable {
         }
         String text =
                 "pool = Machines\ngeneration = 5eed0000-0000-4000-8000-000000000001\nvms = 100\n" + timings + hostLines;
+        // The machines see the file as a device, without a key beside it.
+        text += image.createsItsPool() ? "" : "key-file = none\n";
         image.writeInitrd(directory.resolve("initrd"), text + "statefile = serial:sf\n");
         if (image.createsItsPool()) {
             Files.write(directory.resolve("statefile"), new byte[BLANK_DISK_BYTES]);

@@ -59,6 +59,7 @@ class EtcdPoolIT {
                 "generation = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b78",
                 "statefile = " + etcd.statefile(),
                 "policy = xenserver",
+                "key-file = none",
                 "vms = 4",
                 "timings = balanced"));
         int port = CliPool.freePort();

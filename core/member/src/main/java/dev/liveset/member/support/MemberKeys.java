@@ -8,7 +8,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.PoolRecord;
 import dev.liveset.codec.StatefileDump;
-import dev.liveset.member.KeyFiles;
+import dev.liveset.runtime.KeyFiles;
 import dev.liveset.runtime.files.AtomicFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class MemberKeys {
 
     /** Returns whether this host accepts unsigned data, although nobody has chosen that. */
     public boolean isMissing() {
-        return isKnown() && current.acceptsUnsigned() && (!isGiven || current.isPresent());
+        return current.acceptsUnsigned() && (!isGiven || current.isPresent());
     }
 
     /** @param file the statefile of the new pool, or null if that is no file */

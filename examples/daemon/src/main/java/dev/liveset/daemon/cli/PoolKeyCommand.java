@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
 /** {@code liveset pool change-key}: runs a {@link KeyChange} over ssh. The key travels on standard input. */
 @Command(
         name = "change-key",
-        description = "Gives the pool a new key while the VMs keep running, which also revokes all join tokens. Uses"
-                + " ssh to reach the other hosts, which must all be online. If it stops, run it again to resume.",
+        description =
+                "Gives the pool a new key, or its first, while the VMs keep running, which also revokes all join tokens. Uses"
+                        + " ssh to reach the other hosts, which must all be online. If it stops, run it again to resume.",
         mixinStandardHelpOptions = true)
 final class PoolKeyCommand implements Callable<Integer>, KeyChange.Hosts {
     @Mixin
@@ -50,12 +51,15 @@ final class PoolKeyCommand implements Callable<Integer>, KeyChange.Hosts {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path keyFile = Settings.read(host.config()).keyFile();
+        Settings settings = Settings.read(host.config());
+        Path keyFile = settings.keyFile();
         if (fingerprint != null) {
             return host.print(host.reply("host", "key", fingerprint));
         } else if (stored != null) {
             PoolKeys sent = PoolKeys.parse(new String(System.in.readNBytes(1 << 16), StandardCharsets.UTF_8));
-            Settings.write(keyFile.toRealPath(), KeyChange.to(sent).keysAt(stored, PoolKeys.read(keyFile)));
+            Settings.write(
+                    Files.exists(keyFile) ? keyFile.toRealPath() : keyFile,
+                    KeyChange.to(sent).keysAt(stored, settings.keys()));
             return 0;
         }
         Path draft = Path.of(keyFile + ".new");
@@ -63,7 +67,7 @@ final class PoolKeyCommand implements Callable<Integer>, KeyChange.Hosts {
         try {
             rolling.begin(host);
             if (given == null && !Files.exists(draft)) {
-                if (PoolKeys.read(keyFile).secrets().size() > 1) {
+                if (settings.keys().secrets().size() > 1) {
                     return host.refuse("A key change is unfinished. Resume it on the host where it began, or copy one"
                             + " of the keys in " + keyFile + " to a file of its own, and add --new-key FILE.");
                 }
@@ -90,8 +94,10 @@ final class PoolKeyCommand implements Callable<Integer>, KeyChange.Hosts {
         return Stream.of(Stage.values())
                 .filter(stage -> reply.code() == 0 && reply.text().endsWith(stage.name()))
                 .findFirst()
-                .orElseThrow(() -> RollingRestart.stopped(
-                        "at " + name + ". It must be reachable, and online with Liveset 0.3.0 or later."));
+                .orElseThrow(
+                        () -> RollingRestart.stopped(
+                                "at " + name
+                                        + ". It must be reachable, and online with Liveset 0.3.0 or later. For a first key, it needs 0.8.0, and no 'key-file = none'."));
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.liveset.daemon.commands;
 import dev.liveset.HostId;
 import dev.liveset.ShellWords;
 import dev.liveset.StatefilePlace;
-import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
@@ -32,12 +31,10 @@ public final class ConfigChanges {
                     + " that machine, and start liveset there. With libvirt, a token does that: liveset pool token";
 
     private final PoolFile given;
-    private final PoolKeys keys;
 
     /** @param given the pool as the host's file has it */
-    public ConfigChanges(PoolFile given, PoolKeys keys) {
+    public ConfigChanges(PoolFile given) {
         this.given = given;
-        this.keys = keys;
     }
 
     Reply add(Call call) throws InterruptedException {
@@ -94,7 +91,7 @@ public final class ConfigChanges {
         Member member = call.member;
         if (LostStatefile.isLost(member, file(call).statefile())) {
             try {
-                LostStatefile.replace(member, file(call), keys, name, vms, oldIsGone)
+                LostStatefile.replace(member, file(call), member.keys(), name, vms, oldIsGone)
                         .join();
             } catch (CompletionException e) {
                 String assurance = "\nOnly if no host can reach the old disk again: "
@@ -108,7 +105,7 @@ public final class ConfigChanges {
                             : now)
                     .join();
             if (!isWanted.test(member.config().edition().statefile())) {
-                StatefilePlace place = StatefileFormatter.formatForMove(file(call), Path.of(name), vms, keys);
+                StatefilePlace place = StatefileFormatter.formatForMove(file(call), Path.of(name), vms, member.keys());
                 member.change(now -> now.withStatefile(place)).join();
             }
         }

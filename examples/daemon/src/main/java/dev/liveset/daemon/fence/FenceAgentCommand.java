@@ -7,6 +7,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.support.Names;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.observer.PoolObserver;
@@ -23,7 +24,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,6 +55,7 @@ public final class FenceAgentCommand implements Callable<Integer> {
     private static final List<String> ACTIONS =
             List.of("off", "reboot", "on", "status", "monitor", "list", "list-status", "validate-all", "metadata");
     private static final List<String> OF_THE_POOL = List.of("monitor", "list", "list-status");
+    private static final int KEY_SECONDS = 3;
     private static final int MAX_INPUT_BYTES = 65_536;
     private static final long POLL_MILLIS = 250;
 
@@ -105,7 +110,7 @@ public final class FenceAgentCommand implements Callable<Integer> {
         limitNanos = limitNanos(timeout, System.getenv());
         PoolConfig pool = HostFile.pool(Path.of(config)).pool();
         Path keyPath = keyFile == null ? HostFile.keyFile(Path.of(config)) : Path.of(keyFile);
-        PoolKeys keys = keyPath == null ? PoolKeys.none() : PoolKeys.read(keyPath);
+        PoolKeys keys = keyPath == null ? defaultKeys(Path.of(config)) : KeyOption.given(keyPath);
         if (action.equals("validate-all")) {
             return FenceActions.SUCCESS;
         }
@@ -114,6 +119,26 @@ public final class FenceAgentCommand implements Callable<Integer> {
         }
         try (PoolObserver observer = UdpPoolObserver.open(pool.name(), firstAsked(pool), keys.secrets())) {
             return run(observer, pool);
+        }
+    }
+
+    /** A host has a copy. Another machine may have the share, but storage that hangs must not hold up the fence. */
+    private static PoolKeys defaultKeys(Path config) {
+        PoolKeys copy = KeyOption.copyOf(config);
+        if (copy.isPresent()) {
+            return copy;
+        }
+        Path statefile = HostFile.pool(config).statefile();
+        FutureTask<PoolKeys> beside = new FutureTask<>(() -> KeyOption.orBeside(null, statefile));
+        Thread reader = new Thread(beside, "read-key");
+        reader.setDaemon(true);
+        reader.start();
+        try {
+            return beside.get(KEY_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw invalid(e.getCause().getMessage());
+        } catch (TimeoutException | InterruptedException e) {
+            return copy;
         }
     }
 

@@ -12,6 +12,7 @@ import dev.liveset.daemon.cli.HostStopCommand;
 import dev.liveset.daemon.cli.InterimProcess;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.HostNames;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
@@ -149,7 +150,8 @@ public final class HostCommand implements Callable<Integer> {
             names = "--key-file",
             paramLabel = "FILE",
             description = "The pool's keys in hexadecimal, one per line, with the signing key first. The file"
-                    + " must be readable only by its owner.")
+                    + " must be readable only by its owner. By default, the key that 'liveset format' has put"
+                    + " beside the statefile; 'none' declines a key.")
     private Path keyFile;
 
     @Option(names = "--retry", description = "Retry a failed start every second.")
@@ -277,7 +279,7 @@ public final class HostCommand implements Callable<Integer> {
         PoolFile written = settings();
         PoolFile given = HostNames.complete(written, stateDirectory);
         log.apply();
-        PoolKeys keys = keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
+        PoolKeys keys = KeyOption.given(keyFile);
         checkOptions();
         if (livesetOnly && watchdog == null) {
             System.err.println(
@@ -286,7 +288,7 @@ public final class HostCommand implements Callable<Integer> {
                             : "Without --watchdog, this host can never be proven fenced.");
         }
         Member.Builder member = WatchdogSetup.member(stateDirectory, hardware());
-        if (keys.isPresent() && (joinDirectory != null || libvirt.given())) {
+        if ((keys == null || keys.isPresent()) && (joinDirectory != null || libvirt.given())) {
             member.acceptJoins(joinDirectory == null ? libvirt.domains() : joinDirectory);
         }
         if (livesetOnly) {

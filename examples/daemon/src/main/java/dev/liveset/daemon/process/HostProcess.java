@@ -49,7 +49,10 @@ final class HostProcess implements MemberHooks {
         HostRun.Options prepare(PoolFile current) throws IOException, InterruptedException;
     }
 
-    /** @param given the pool as the host's file has it */
+    /**
+     * @param given the pool as the host's file has it
+     * @param keys null if the member finds them itself
+     */
     HostProcess(
             PoolFile given,
             PoolKeys keys,
@@ -66,10 +69,12 @@ final class HostProcess implements MemberHooks {
     }
 
     static Member.Builder inPool(Member.Builder builder, PoolFile file, PoolKeys keys) {
+        if (keys != null) {
+            builder.keys(keys);
+        }
         return builder.pool(file.pool())
                 .statefile(StatefileDisk.words(file.statefile()))
-                .statefiles(name -> StatefileDisk.open(Path.of(name)))
-                .keys(keys);
+                .statefiles(name -> StatefileDisk.open(Path.of(name)));
     }
 
     /** Returns the exit code when the host has left the pool or has given up. */
@@ -177,10 +182,6 @@ final class HostProcess implements MemberHooks {
         if (!inLab && !hasJoined) {
             hasJoined = true;
             WarmUp.forFailover();
-            if (!keys.isPresent()) {
-                System.err.println("warning: This pool has no key, so anyone on its network can forge heartbeats and"
-                        + " commands. Set key-file on all hosts.");
-            }
         }
         run.joined();
     }

@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -100,7 +101,10 @@ public final class PoolCreateCommand implements Callable<Integer> {
         boolean hasKey = Files.exists(settings.keyFile());
         PoolKeys keys = hasKey ? settings.keys() : PoolKeys.random();
         String instructions = token.instructions(JoinToken.shared(settings, host.config()), keys, 2);
-        Files.createDirectories(settings.joinDirectory());
+        // QEMU and swtpm run as other users, and open their files there by name.
+        Files.createDirectories(
+                settings.joinDirectory(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
         StatefileFormatter.format(
                 disk,
                 file.pool(),
@@ -109,7 +113,7 @@ public final class PoolCreateCommand implements Callable<Integer> {
         if (!hasKey) {
             Settings.write(settings.keyFile(), keys);
         }
-        Settings.write(host.config(), settings.text(), "rw-r--r--");
+        Settings.write(host.config(), settings.text());
 
         PrintWriter out = spec.commandLine().getOut();
         out.println("Created pool " + file.pool().name() + ". Its settings are in " + host.config() + ".");

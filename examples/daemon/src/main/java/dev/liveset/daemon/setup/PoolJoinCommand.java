@@ -156,7 +156,7 @@ public final class PoolJoinCommand implements Callable<Integer> {
         Settings.write(keyFile, welcome.keys());
         if (!isAgain || !id.equals(welcome.id())) {
             Settings.write(
-                    host.config(), settings.set("id", welcome.id().toString()).text(), "rw-r--r--");
+                    host.config(), settings.set("id", welcome.id().toString()).text());
         }
         Files.delete(receipt);
     }

@@ -5,10 +5,12 @@ import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.HostFileParser;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.recovery.settings.Spellings;
+import dev.liveset.runtime.KeyFiles;
 import dev.liveset.runtime.files.AtomicFiles;
 import dev.liveset.text.Utf8File;
 import java.io.IOException;
@@ -74,11 +76,18 @@ public final class Settings {
     }
 
     public Path keyFile() {
-        return path("key-file").orElseThrow(() -> invalid("This command needs a pool with a key-file."));
+        if (declinesKey()) {
+            throw invalid("This command needs a key. Delete the line 'key-file = none' on every host.");
+        }
+        return path("key-file").orElse(KeyFiles.copyIn(stateDirectory()));
     }
 
-    PoolKeys keys() {
-        return path("key-file").map(PoolKeys::read).orElse(PoolKeys.none());
+    boolean declinesKey() {
+        return path("key-file").filter(KeyOption::isDeclined).isPresent();
+    }
+
+    public PoolKeys keys() {
+        return path("key-file").map(KeyOption::given).orElseGet(() -> KeyFiles.stored(stateDirectory()));
     }
 
     String libvirt() {
@@ -135,13 +144,13 @@ public final class Settings {
         }
     }
 
-    /** Replaces a file atomically and durably. Its content is never visible to more users than the mode allows. */
-    static void write(Path file, String text, String mode) throws IOException {
-        AtomicFiles.publish(file, text.getBytes(StandardCharsets.UTF_8), mode);
+    /** Replaces a file atomically and durably. Only its owner can read it. */
+    static void write(Path file, String text) throws IOException {
+        AtomicFiles.publish(file, text.getBytes(StandardCharsets.UTF_8), "rw-------");
     }
 
     public static void write(Path file, PoolKeys keys) throws IOException {
-        write(file, keys.text(), "rw-------");
+        write(file, keys.text());
     }
 
     static LivesetException invalid(String sentence) {

@@ -52,7 +52,7 @@ class SetupTest {
     @Test
     void shouldCarryTheSharedSettingsButNotTheKeyInAToken() throws IOException {
         Path config = root.resolve("liveset.conf");
-        Settings.write(root.resolve("key"), "ab".repeat(32), "rw-------");
+        Settings.write(root.resolve("key"), "ab".repeat(32));
         Files.writeString(
                 config,
                 new Settings()

@@ -6,6 +6,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
@@ -13,6 +14,7 @@ import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.support.LogOptions;
 import dev.liveset.daemon.xhad.XhadConf;
 import dev.liveset.member.MemberWorld;
+import dev.liveset.runtime.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -62,7 +64,8 @@ public final class FormatCommand implements Callable<Integer> {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
-            description = "The pool's keys; the first one signs. By default, the key-file named in the pool file.")
+            description =
+                    "The pool's keys; the first one signs. By default, the key-file named in the pool file, or else a key beside the statefile.")
     private Path keyFile;
 
     /** Where the pool is described. */
@@ -106,9 +109,19 @@ public final class FormatCommand implements Callable<Integer> {
                             + " already exists. Formatting it erases the pool's list of VMs. To do so anyway, stop all"
                             + " hosts and use --force.");
         }
-        PoolKeys keys = keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
-        StatefileFormatter.format(statefile, pool, room, formatter(pool, room, keys, isRebuilt));
+        PoolKeys keys = KeyOption.given(keyFile);
+        boolean makesKey = keys == null && source.config == null;
+        if (makesKey && !StatefileDisk.isFile(statefile)) {
+            throw new LivesetException(
+                    Code.INVALID_CONFIG,
+                    "A new pool needs a key, and Liveset makes one only beside a statefile that is a file. Run"
+                            + " '(umask 077; openssl rand -hex 32 > /etc/liveset.key)', copy that file to every host,"
+                            + " and add 'key-file = /etc/liveset.key' to " + source.pool
+                            + " there. On a private network, 'key-file = none' declines a key.");
+        }
+        StatefileFormatter.format(statefile, pool, room, formatter(statefile, pool, room, keys, isRebuilt));
         System.out.println("Formatted " + StatefileDisk.words(statefile) + "."
+                + (makesKey ? " The pool's key is in " + KeyFiles.beside(statefile) + "." : "")
                 + (isRebuilt
                         ? " This host has been in a pool before, so HA is off until 'liveset vm import' or 'liveset ha on'."
                         : ""));
@@ -116,10 +129,12 @@ public final class FormatCommand implements Callable<Integer> {
     }
 
     /** With xhad.conf, the toolstack has the VMs and the settings of HA. */
-    private MemberWorld.Formatter formatter(PoolConfig pool, int room, PoolKeys keys, boolean isRebuilt) {
+    private MemberWorld.Formatter formatter(
+            Path statefile, PoolConfig pool, int room, PoolKeys keys, boolean isRebuilt) {
         return source.config == null
-                ? vdi -> StatefileFormat.formatNew(vdi, pool, room, keys, overwrite, isRebuilt)
-                : vdi -> StatefileFormat.format(vdi, pool, room, keys, overwrite);
+                ? vdi -> StatefileFormat.formatNew(
+                        vdi, pool, room, keys == null ? KeyFiles.create(statefile) : keys, overwrite, isRebuilt)
+                : vdi -> StatefileFormat.format(vdi, pool, room, keys == null ? PoolKeys.none() : keys, overwrite);
     }
 
     /** Each host takes the policy from its own copy of the file, so this command cannot choose it for them. */

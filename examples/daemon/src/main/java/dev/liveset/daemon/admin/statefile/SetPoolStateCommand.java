@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolState;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -35,7 +36,10 @@ final class SetPoolStateCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Confirm the write. Every running host of the pool acts on it.")
     private boolean force;
 
-    @Option(names = "--key-file", paramLabel = "FILE", description = "The pool's keys, when the statefile is signed.")
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "The pool's keys; by default those beside the statefile.")
     private Path keyFile;
 
     @Override
@@ -50,7 +54,7 @@ final class SetPoolStateCommand implements Callable<Integer> {
             StatefileDisk.requireNoWriters(file, Duration.ZERO);
         }
         try (StatefileVdi vdi = StatefileDisk.open(file)) {
-            StatefileFormat.setPoolState(vdi, state, StatefileImage.keys(keyFile));
+            StatefileFormat.setPoolState(vdi, state, KeyOption.orBeside(keyFile, file));
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println("The pool state is " + state + ".");

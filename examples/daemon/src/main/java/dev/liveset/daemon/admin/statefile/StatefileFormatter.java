@@ -10,6 +10,8 @@ import dev.liveset.codec.StatefileMove;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.member.MemberWorld;
+import dev.liveset.runtime.KeyFiles;
+import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,13 +26,14 @@ import java.time.Duration;
 public final class StatefileFormatter {
     private StatefileFormatter() {}
 
-    /** Formats the statefile of a new pool without a key. */
+    /** Formats the statefile of a new pool, with a key beside it. */
     public static void format(PoolFile file) throws IOException {
         format(
                 StatefileDisk.locate(file.statefile()),
                 file.pool(),
                 file.maxVms(),
-                vdi -> StatefileFormat.formatNew(vdi, file.pool(), file.maxVms(), PoolKeys.none(), false, false));
+                vdi -> StatefileFormat.formatNew(
+                        vdi, file.pool(), file.maxVms(), KeyFiles.create(file.statefile()), false, false));
     }
 
     /** Extends the statefile to the required size and formats it. */
@@ -105,7 +108,7 @@ public final class StatefileFormatter {
                     "The statefile " + file + " cannot be made: there is no directory " + directory
                             + "; make it, or give another path.");
         }
-        try (FileChannel image = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel image = PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (image.size() < size) {
                 image.write(ByteBuffer.allocate(1), size - 1);
             }

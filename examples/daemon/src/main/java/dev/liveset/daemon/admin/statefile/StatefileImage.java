@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileDump;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.io.BlockDeviceVdi;
 import dev.liveset.statefile.StatefileVdi;
@@ -66,7 +67,7 @@ final class StatefileImage implements StatefileVdi {
     }
 
     static PoolKeys keys(Path keyFile) {
-        return keyFile == null ? PoolKeys.none() : PoolKeys.read(keyFile);
+        return keyFile == null ? PoolKeys.none() : KeyOption.given(keyFile);
     }
 
     @Override

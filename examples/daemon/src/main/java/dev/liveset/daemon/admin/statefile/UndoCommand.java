@@ -7,6 +7,7 @@ import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.PoolUndo;
 import dev.liveset.daemon.config.HostFile;
+import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.support.PlainText;
@@ -47,7 +48,7 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
-            description = "The pool's keys; by default the key-file that the pool file names.")
+            description = "The pool's keys; by default those that a host with this pool file uses.")
     private Path keyFile;
 
     @Option(names = "--dry-run", description = "Only show what the pool would return to.")
@@ -57,7 +58,8 @@ public final class UndoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PoolFile file = HostFile.pool(pool);
         Path keyPath = keyFile == null ? HostFile.keyFile(pool) : keyFile;
-        PoolKeys keys = keyPath == null ? PoolKeys.none() : PoolKeys.read(keyPath);
+        PoolKeys found = KeyOption.orBeside(keyPath, file.statefile());
+        PoolKeys keys = keyPath == null && !found.isPresent() ? KeyOption.copyOf(pool) : found;
         Function<String, PoolConfig> newestOn = name -> newestOn(file, name, keys);
         Path stateDirectory = HostFile.stateDirectory(pool);
         PoolConfig last = stateDirectory == null

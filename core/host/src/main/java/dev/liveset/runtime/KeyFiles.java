@@ -1,4 +1,4 @@
-package dev.liveset.member;
+package dev.liveset.runtime;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The key files of a pool whose hosts are not {@linkplain Member.Builder#keys given keys}: one beside the statefile, and
+ * The key files of a pool whose hosts are not given keys: one beside the statefile, and
  * a copy in each host's state directory. Only their owner can read them. All methods may block.
  */
 @NullMarked
@@ -37,7 +37,7 @@ public final class KeyFiles {
         return Files.exists(copyIn(directory)) ? PoolKeys.read(copyIn(directory)) : PoolKeys.none();
     }
 
-    /** Durably replaces a host's copy, as for a {@link KeyChange}. The host's next member uses it. */
+    /** Durably replaces a host's copy, as for a {@code KeyChange}. The host's next member uses it. */
     public static void store(Path directory, PoolKeys keys) throws IOException {
         AtomicFiles.publish(
                 copyIn(PrivateFiles.createDirectories(directory)), keys.text().getBytes(UTF_8), "rw-------");
