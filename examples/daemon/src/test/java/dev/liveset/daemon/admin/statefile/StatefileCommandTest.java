@@ -91,7 +91,7 @@ class StatefileCommandTest {
         Files.copy(image, other);
         assertEquals(0, run("diff", image.toString(), other.toString()));
         assertEquals("", output.toString());
-        run("set-pool-state", other.toString(), "ACTIVE", "--force");
+        assertEquals(0, run("set-pool-state", other.toString(), "ACTIVE", "--force", "--key-file", image + ".key"));
         assertEquals(1, run("diff", image.toString(), other.toString()));
         assertTrue(output.toString().contains("global.pool_state: 1 INIT -> 2 ACTIVE"), output.toString());
     }
