@@ -57,6 +57,10 @@ public enum Refusal {
     MAY_STILL_RUN(Reason.WRONG_STATE, "VM %s may still run on a host; wait until it is stopped everywhere."),
     START_HELD(Reason.WRONG_STATE, "VM %s cannot be started yet: %s."),
     PAUSED(Reason.WRONG_STATE, "VM %s is paused or asleep on host %s; resume or wake it in the hypervisor there."),
+    CANNOT_SHUT_DOWN(
+            Reason.WRONG_STATE,
+            "VM %s is paused or asleep, so its guest cannot shut down. Resume or wake it, or " + Advice.FORCE.words()
+                    + "."),
     CANNOT_STOP(
             Reason.WRONG_STATE,
             "VM %s runs without an order of the pool on host %s, which cannot be told to stop it: it is "

@@ -240,7 +240,9 @@ final class MoveReasons {
             return new Cause(forecast.get().destinations().holdup(evacuee, vm.index(), drain.get()));
         }
         return lastFailure(vm)
-                .map(failure -> new Cause(evacuee.holdup(describe(failure), true)))
+                .map(failure -> Advice.FORCE.isIn(failure.words())
+                        ? new Cause(Outlook.STUCK, words(failure), "Or give it a longer shutdown-timeout.")
+                        : new Cause(evacuee.holdup(describe(failure), true)))
                 .orElse(new Cause(
                         Outlook.STUCK,
                         "its last attempt found no host, but there is one now",
@@ -349,9 +351,6 @@ final class MoveReasons {
     }
 
     private String describe(Answer failure) {
-        if (Advice.FORCE.isIn(failure.words())) {
-            return words(failure);
-        }
         String host = picture.name(failure.permit().host());
         return (failure.kind() == Answer.Kind.FAILED
                         ? "it failed to start on " + host

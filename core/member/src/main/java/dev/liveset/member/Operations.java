@@ -33,11 +33,11 @@ interface Operations {
 
     VmOrder startAnyway(UUID vm, Optional<UUID> preferredHost);
 
-    VmOrder stop(UUID vm);
+    VmOrder stop(UUID vm, boolean force);
 
-    VmOrder restart(UUID vm);
+    VmOrder restart(UUID vm, boolean force);
 
-    VmOrder migrate(UUID vm, UUID host);
+    VmOrder migrate(UUID vm, UUID host, boolean force);
 
     CompletableFuture<CommandResult> setHost(UUID host, Map<String, String> settings);
 
@@ -45,7 +45,7 @@ interface Operations {
 
     CompletableFuture<List<MaintenancePlan>> planMaintenance(List<UUID> hosts, boolean anyway);
 
-    CompletableFuture<CommandResult> beginMaintenance(UUID host, boolean anyway);
+    CompletableFuture<CommandResult> beginMaintenance(UUID host, boolean anyway, boolean force);
 
     CompletableFuture<CommandResult> awaitMaintenance(UUID host);
 

@@ -34,7 +34,7 @@ public enum Attribute {
     COLD_MOVES("cold-moves", Scope.HOST, Type.FLAG, "Whether VMs that cannot migrate may restart elsewhere."),
     /** Whether the pool must be able to survive the loss of any one rack. */
     TOLERATE_RACK("tolerate-rack", Scope.POOL, Type.FLAG, "Whether the pool should survive the loss of a rack."),
-    /** How long the guest may take to shut down before its power is cut. */
+    /** How long the guest may take to shut down. */
     SHUTDOWN_TIMEOUT("shutdown-timeout", Scope.VM, Type.TIME, "How long the guest may take to shut down."),
     /** The hosts that lack something for a start of the VM. Each keeps its own entry; see {@link Hypervisor#inspect}. */
     CANNOT_START_ON("cannot-start-on", Scope.VM, Type.HOSTS, ""),

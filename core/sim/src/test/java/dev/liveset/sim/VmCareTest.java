@@ -45,6 +45,7 @@ class VmCareTest {
     private long memoryMib = 1024;
     private Duration sinceBoot = Duration.ofHours(1);
     private boolean isAlive = true;
+    private int minutesToShutDown;
     private VmState state = VmState.RUNNING;
 
     private final TestPool pool = TestPool.of(3)
@@ -85,8 +86,12 @@ class VmCareTest {
         @Override
         public boolean shutDown(VmStop order, Duration timeout) throws IOException {
             shutdowns.add(timeout);
-            host.stopVm(order.vm().uuid());
-            return timeout.toMinutes() >= 10 && order.within().compareTo(timeout) > 0;
+            boolean isDown =
+                    timeout.toMinutes() >= minutesToShutDown && order.within().compareTo(timeout) > 0;
+            if (isDown) {
+                host.stopVm(order.vm().uuid());
+            }
+            return isDown;
         }
 
         @Override
@@ -185,17 +190,17 @@ class VmCareTest {
     }
 
     @Test
-    void aForcedStopIsReportedAndALongerTimeoutAvoidsIt() {
+    void aSlowGuestShutsDownWithALongerTimeout() {
+        minutesToShutDown = 10;
         assertTrue(pool.await(pool.member("h1").operations().stop(db.uuid()).done())
                 .sentence()
-                .contains("power was cut"));
-        assertTrue(pool.member("h2").host().why(db).get(0).sentence().contains("stopped by force"));
+                .contains("has not shut down in time"));
+        assertTrue(pool.member("h2").host().why(db).get(0).sentence().contains("keeps running"));
 
         pool.await(orders().define(VmSpec.builder(db, "db")
                 .memoryMib(1024)
                 .attribute(Attribute.SHUTDOWN_TIMEOUT, "15 min")
                 .build()));
-        pool.await(orders().start(db).done());
 
         assertEquals(
                 CommandResult.OK,

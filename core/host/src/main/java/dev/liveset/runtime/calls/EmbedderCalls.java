@@ -153,8 +153,7 @@ public final class EmbedderCalls {
     /** Stops or live-migrates a VM that has the given settings. */
     public void stop(long nowNanos, Effect.StopVm order, Attributes settings) {
         HostConfig next = order.next() < 0 ? null : hosts.get(order.next());
-        if (order.moved() == null
-                && (order.reason() == VmStop.Reason.SHUTDOWN || order.reason() == VmStop.Reason.MOVE)) {
+        if (order.asksGuest()) {
             shutDown(nowNanos, order, next, settings);
             return;
         }
@@ -171,28 +170,25 @@ public final class EmbedderCalls {
         add(nowNanos, call);
     }
 
-    /** A quarter of the stop deadline is kept for cutting the power. */
+    /** A quarter of the stop deadline is kept for the call's own work. */
     private void shutDown(long nowNanos, Effect.StopVm order, HostConfig next, Attributes settings) {
         Duration reserve = deadlines.stop().dividedBy(4);
         Duration timeout = settings.time(Attribute.SHUTDOWN_TIMEOUT)
                 .orElse(deadlines.stop().minus(reserve));
         VmStop stop = new VmStop(order.vm(), order.permit(), order.reason(), next, timeout.plus(reserve));
-        String powerCut =
-                "Its power was cut, because the guest was paused, had crashed, or did not shut down within its"
-                        + " shutdown-timeout of " + timeout.toSeconds() + " s.";
-        AtomicBoolean isCut = new AtomicBoolean();
+        AtomicBoolean isIgnored = new AtomicBoolean();
         add(
                 nowNanos,
                 new VmCall(
                         order.vm(),
                         stop.within().toNanos(),
                         Kind.SHUTDOWN,
-                        end -> hypervisor.shutDown(stop, timeout, () -> isCut.set(true), end),
+                        end -> hypervisor.shutDown(stop, timeout, () -> isIgnored.set(true), end),
                         (outcome, why) -> new Event.VmStopped(
                                 order.vm(),
                                 order.callId(),
-                                outcome,
-                                outcome == CallOutcome.DONE && isCut.get() ? powerCut : why)));
+                                outcome == CallOutcome.DONE && isIgnored.get() ? CallOutcome.IGNORED : outcome,
+                                why)));
     }
 
     /**
@@ -461,7 +457,7 @@ public final class EmbedderCalls {
         START,
         /** The start of a lost host's VM. */
         FAILOVER,
-        /** A stop that removes a second copy, or what a failed call has left. */
+        /** A stop that cuts the power. */
         STOP,
         SHUTDOWN,
         MOVE;

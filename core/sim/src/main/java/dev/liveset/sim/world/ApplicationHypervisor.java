@@ -80,12 +80,15 @@ public final class ApplicationHypervisor implements AsyncHypervisor {
     }
 
     @Override
-    public void shutDown(VmStop order, Duration timeout, Runnable powerCut, Consumer<Throwable> end) {
-        machine.stop(order, end, () -> {
-            if (!application.shutDown(order, timeout)) {
-                powerCut.run();
+    public void shutDown(VmStop order, Duration timeout, Runnable ignored, Consumer<Throwable> end) {
+        machine.shutDown(order, end, () -> {
+            boolean isDown = application.shutDown(order, timeout);
+            if (isDown) {
+                requireStopped(order.vm());
+            } else {
+                ignored.run();
             }
-            requireStopped(order.vm());
+            return isDown;
         });
     }
 

@@ -199,16 +199,29 @@ public final class VmVerbs {
         return each(
                 call,
                 vms,
-                vm -> follow(call, vm, call.pool().stop(vm.id()), START_LIMIT),
-                (vm, result) -> call.worded(result, vm.name() + state, ""));
+                vm -> follow(
+                        call,
+                        vm,
+                        call.request.has(Flag.FORCE)
+                                ? call.pool().forceStop(vm.id())
+                                : call.pool().stop(vm.id()),
+                        START_LIMIT),
+                (vm, result) -> worded(call, result, vm.name() + state, ""));
     }
 
     static Reply restart(Call call) {
         return each(
                 call,
                 call.vms(call.arguments.size()),
-                vm -> follow(call, vm, call.pool().restart(vm.id()), START_LIMIT.multipliedBy(2)),
-                (vm, result) -> call.worded(
+                vm -> follow(
+                        call,
+                        vm,
+                        call.request.has(Flag.FORCE)
+                                ? call.pool().forceRestart(vm.id())
+                                : call.pool().restart(vm.id()),
+                        START_LIMIT.multipliedBy(2)),
+                (vm, result) -> worded(
+                        call,
                         result,
                         running(call, vm, "restarting."),
                         vm.shouldRun()
@@ -223,8 +236,14 @@ public final class VmVerbs {
         return each(
                 call,
                 vms,
-                vm -> follow(call, vm, call.pool().migrate(vm.id(), to.id()), moveLimit(vm)),
-                (vm, result) -> call.worded(result, running(call, vm, begun), toMigrate(vm, to)));
+                vm -> follow(
+                        call,
+                        vm,
+                        call.request.has(Flag.FORCE)
+                                ? call.pool().forceMigrate(vm.id(), to.id())
+                                : call.pool().migrate(vm.id(), to.id()),
+                        moveLimit(vm)),
+                (vm, result) -> worded(call, result, running(call, vm, begun), toMigrate(vm, to)));
     }
 
     /** The migration may first have to wait for its turn. */
@@ -232,6 +251,14 @@ public final class VmVerbs {
         String timeout = vm.spec().attributes().get(Attribute.MIGRATION_TIMEOUT);
         return MOVE_LIMIT.plus(Moves.timeLimit(
                 MOVE_LIMIT, vm.memoryMib(), Optional.ofNullable(timeout).map(Amounts::time)));
+    }
+
+    /** Words the result of a command that can be forced. */
+    private static CommandResult worded(Call call, CommandResult result, String success, String remedy) {
+        String hinted = Remedies.withForce(result.sentence());
+        return hinted.equals(result.sentence())
+                ? call.worded(result, success, remedy)
+                : call.worded(new CommandResult(result.status(), hinted), success, "");
     }
 
     private static String toMigrate(VmView vm, HostView to) {

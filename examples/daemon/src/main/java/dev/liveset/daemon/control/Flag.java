@@ -11,6 +11,7 @@ public enum Flag {
             "--apply",
             "Carry out the migrations, one at a time. Without live migration, each VM is stopped and started."),
     ANYWAY("--anyway", "This once, go ahead although the pool then misses its failure target."),
+    FORCE("--force", "Cut the power of a guest that must stop, and is paused or does not shut down in time."),
     DRY_RUN("--dry-run", "Only show what would happen to each VM. With several hosts, each is emptied in turn."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
     EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
@@ -42,6 +43,8 @@ public enum Flag {
     public String help(Verb verb) {
         if (this == ANYWAY && verb == Verb.VM_START) {
             return "This once, start a VM whose data may be outdated.";
+        } else if (this == FORCE && (verb == Verb.VM_STOP || verb == Verb.VM_RESTART)) {
+            return "Cut the power instead of asking the guest to shut down.";
         } else if (this == WAIT && verb == Verb.HOST_ON) {
             return "Wait until the host is online, and its VMs are back.";
         }

@@ -67,17 +67,17 @@ public enum Verb {
             "vm-start " + Xe.VM + " [on] force=false paused=false"),
     VM_STOP(
             Needs.VMS,
-            "vm stop [--wait] VM...",
+            "vm stop [--wait] [--force] VM...",
             "Shuts VMs down. They stay stopped until you start them again.",
             "vm-shutdown " + Xe.VM + " force=false"),
     VM_RESTART(
             Needs.VMS,
-            "vm restart [--wait] VM...",
+            "vm restart [--wait] [--force] VM...",
             "Shuts running VMs down and starts them again, on the same hosts if possible.",
             "vm-reboot " + Xe.VM + " force=false"),
     VM_MIGRATE(
             Needs.VMS,
-            "vm migrate|move [--wait] VM... HOST",
+            "vm migrate|move [--wait] [--force] VM... HOST",
             "Migrates VMs to another host, live if the hypervisor supports it.",
             "vm-migrate " + Xe.VM + " host|host-uuid live=true force=false copy=false"),
     VM_EXPORT(Needs.VMS, "vm export", "Prints all VMs and settings as a backup: liveset vm export > vms.txt"),

@@ -1,0 +1,186 @@
+package dev.liveset.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.member.VmView;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.ForwardingHypervisor;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.VmStop;
+import dev.liveset.runtime.VmOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A guest that does not shut down keeps its power, unless it is forced or its host cannot wait. */
+@Tag("slow")
+class StubbornGuestTest extends PoolFixture {
+    private boolean shutsDown;
+    private boolean isPaused;
+    private int requests;
+    private int powerCuts;
+    private UUID db;
+
+    private final class Stubborn extends ForwardingHypervisor {
+        Stubborn(TestHost host) {
+            super(host.hypervisor());
+        }
+
+        @Override
+        public List<VmSight> look() throws Exception {
+            return running().stream()
+                    .map(vm -> new VmSight(vm, isPaused ? VmState.PAUSED : VmState.RUNNING, ""))
+                    .toList();
+        }
+
+        @Override
+        public boolean shutDown(VmStop order, Duration timeout) throws Exception {
+            requests++;
+            return shutsDown && super.shutDown(order, timeout);
+        }
+
+        @Override
+        public void stop(VmStop order) throws Exception {
+            powerCuts++;
+            isPaused = false;
+            super.stop(order);
+        }
+    }
+
+    private void begin(String... settings) {
+        pool = TestPool.of(3)
+                .eachHost((host, member) -> member.vms(new Stubborn(host), 8192))
+                .start();
+        start("db", 1, "h2", settings);
+        db = vms.get("db");
+    }
+
+    private VmOrder order(String verb, boolean force) {
+        return switch (verb) {
+            case "stop" -> force ? operations().forceStop(db) : operations().stop(db);
+            case "restart" ->
+                force ? operations().forceRestart(db) : operations().restart(db);
+            default ->
+                force ? operations().forceMigrate(db, host("h3")) : operations().migrate(db, host("h3"));
+        };
+    }
+
+    private void assertKeptPower(String answer) {
+        assertTrue(answer.contains("db") && answer.contains("force the command"), answer);
+        assertEquals(List.of("h2", 1, 0), List.of(at("db"), pool.bootsOf(db), powerCuts));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop", "restart", "migrate"})
+    void shouldFailAndKeepTheGuestProtected(String verb) {
+        begin();
+        CommandResult result = pool.await(order(verb, false).done());
+        pass(70);
+
+        assertEquals(CommandResult.Status.REFUSED, result.status());
+        assertKeptPower(result.sentence());
+        assertEquals(1, requests);
+        assertEquals(VmView.State.RUNNING, view().vm(db).orElseThrow().state());
+        assertEquals(List.of(), view().problems());
+        pool.play("power-off h2 for 600").runUntil(() -> pool.bootsOf(db) == 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stop,'',0", "restart,h2,0", "migrate,h3,1"})
+    void shouldCutThePowerOnceWhenForced(String verb, String host, int asked) {
+        begin();
+        done(order(verb, true).done());
+        assertEquals(List.of(host, asked, 1), List.of(at("db"), requests, powerCuts));
+
+        done(operations().start(db).done());
+        assertEquals(
+                CommandResult.Status.REFUSED,
+                pool.await(operations().stop(db).done()).status());
+        assertEquals(1, powerCuts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop", "restart", "migrate"})
+    void shouldStopAPausedGuestOnlyByForce(String verb) {
+        begin();
+        shutsDown = true;
+        isPaused = true;
+        pass(5);
+        assertKeptPower(pool.await(order(verb, false).written()).sentence());
+
+        done(order(verb, true).done());
+        assertEquals(List.of(0, 1), List.of(requests, powerCuts));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"migrate", "stop"})
+    void shouldFailAMaintenanceUntilItIsForced(String way) {
+        begin("maintenance=" + way);
+        assertKeptPower(assertThrows(CompletionException.class, () -> pool.await(member().enterMaintenance(host("h2"))))
+                .getMessage());
+        assertEquals(1, requests);
+        assertKeptPower(pool.await(operations().awaitMaintenance(host("h2"))).sentence());
+
+        done(operations().forceMaintenance(host("h2"), false));
+        done(operations().awaitMaintenance(host("h2")));
+        assertEquals(List.of(way.equals("stop"), 1), List.of(at("db").isEmpty(), powerCuts));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"migrate,true", "stop,true", "migrate,false", "stop,false"})
+    void shouldAskAgainUnlessTheMaintenanceIsCancelled(String way, boolean cancels) {
+        begin("maintenance=" + way);
+        done(operations().beginMaintenance(host("h2")));
+        pass(20);
+        if (cancels) {
+            done(operations().endMaintenance(host("h2")));
+            pass(5);
+        }
+        shutsDown = true;
+        pass(90);
+
+        assertEquals(List.of(cancels, 0), List.of(at("db").equals("h2"), powerCuts));
+        assertEquals(cancels ? 1 : 2, requests);
+    }
+
+    @Test
+    void shouldTakeAPausedGuestAlongInAForcedMaintenance() {
+        begin();
+        isPaused = true;
+        pass(5);
+        assertKeptPower(pool.await(operations().beginMaintenance(host("h2"))).sentence());
+
+        done(operations().forceMaintenance(host("h2"), false));
+        done(operations().awaitMaintenance(host("h2")));
+        assertNotEquals("h2", at("db"));
+    }
+
+    @Test
+    void shouldAskAndThenCutThePowerForPoolOff() {
+        begin();
+        done(operations().poolOff());
+
+        assertFalse(pool.hostOf(db).isPresent());
+        assertEquals(List.of(1, 1), List.of(requests, powerCuts));
+    }
+
+    @Test
+    void shouldAskAndThenCutThePowerOnAMachineThatShutsDown() {
+        begin();
+        pool.await(pool.member("h2").leaveForReboot());
+
+        pool.runUntil(() -> pool.bootsOf(db) == 2);
+        assertEquals(List.of(1, 1), List.of(requests, powerCuts));
+    }
+}
