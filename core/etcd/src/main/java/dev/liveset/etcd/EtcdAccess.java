@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +39,9 @@ public final class EtcdAccess {
     private static final List<String> OPTIONS =
             List.of("prefix", "user", "password-file", "cacert", "cert", "key", "timeout");
 
+    /** As they were given. The scheme of one that has none depends on the other settings. */
+    private final List<String> written;
+
     final List<URL> endpoints;
     final String prefix;
     final String user;
@@ -51,7 +54,7 @@ public final class EtcdAccess {
     final Duration timeout;
 
     private EtcdAccess(
-            List<URL> endpoints,
+            List<String> written,
             String prefix,
             String user,
             Supplier<String> password,
@@ -59,7 +62,14 @@ public final class EtcdAccess {
             Path cert,
             Path key,
             Duration timeout) {
-        this.endpoints = endpoints;
+        this.written = written;
+        boolean needsTls = user != null
+                || cacert != null
+                || cert != null
+                || written.stream().anyMatch(endpoint -> endpoint.startsWith("https:/"));
+        endpoints = written.stream()
+                .map(endpoint -> url(endpoint, needsTls ? "https" : "http"))
+                .toList();
         this.prefix = prefix;
         this.user = user;
         this.password = password;
@@ -70,31 +80,37 @@ public final class EtcdAccess {
     }
 
     /**
-     * Returns the settings for a cluster with the given members, each written like {@code https://10.0.0.1:2379}. The
-     * scheme defaults to {@code http} and the port to 2379. Prefer IP addresses, because a DNS lookup can hang when the
+     * Returns the settings for a cluster with the given members, each written like {@code https://10.0.0.1:2379}. The port
+     * defaults to 2379. An endpoint without a scheme uses {@code https} if there is a user, a certificate or another
+     * such endpoint, and otherwise {@code http}. Prefer IP addresses, because a DNS lookup can hang when the
      * network fails.
      *
      * @throws LivesetException if there is no endpoint or one is malformed
      */
     public static EtcdAccess of(String... endpoints) {
-        List<URL> urls = new ArrayList<>();
-        for (String endpoint : endpoints) {
-            urls.add(url(endpoint.strip()));
-        }
-        if (urls.isEmpty()) {
+        if (endpoints.length == 0) {
             throw invalid("etcd has no endpoint; give one for each member, for example https://10.0.0.1:2379.");
         }
-        return new EtcdAccess(List.copyOf(urls), "/liveset", null, null, null, null, null, Duration.ofSeconds(2));
+        return new EtcdAccess(
+                Arrays.stream(endpoints).map(String::strip).toList(),
+                "/liveset",
+                null,
+                null,
+                null,
+                null,
+                null,
+                Duration.ofSeconds(2));
     }
 
-    private static URL url(String endpoint) {
+    private static URL url(String endpoint, String usualScheme) {
         Matcher parts = ENDPOINT.matcher(endpoint);
         int port = !parts.matches() ? 0 : parts.group(3) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(3));
         if (port < 1 || port > 65_535) {
             throw invalid("'" + endpoint + "' is not an endpoint of etcd; write it as https://10.0.0.1:2379.");
         }
         try {
-            return new URL((parts.group(1) == null ? "http" : parts.group(1)) + "://" + parts.group(2) + ":" + port);
+            return new URL(
+                    (parts.group(1) == null ? usualScheme : parts.group(1)) + "://" + parts.group(2) + ":" + port);
         } catch (MalformedURLException e) {
             throw invalid("'" + endpoint + "' is not an endpoint of etcd: " + e.getMessage() + ".");
         }
@@ -185,7 +201,7 @@ public final class EtcdAccess {
         if (shorter.isEmpty() || !shorter.matches("[!-~]+")) {
             throw invalid("'" + newPrefix + "' cannot be the prefix of keys in etcd; use one such as /liveset.");
         }
-        return new EtcdAccess(endpoints, shorter, user, password, cacert, cert, key, timeout);
+        return new EtcdAccess(written, shorter, user, password, cacert, cert, key, timeout);
     }
 
     /**
@@ -197,7 +213,7 @@ public final class EtcdAccess {
     }
 
     private EtcdAccess withLogin(String name, Supplier<String> newPassword) {
-        return new EtcdAccess(endpoints, prefix, name, newPassword, cacert, cert, key, timeout);
+        return new EtcdAccess(written, prefix, name, newPassword, cacert, cert, key, timeout);
     }
 
     /**
@@ -205,14 +221,14 @@ public final class EtcdAccess {
      * signed by one of these CAs. By default, Java's trust store is used.
      */
     public EtcdAccess withTrust(Path certificates) {
-        return new EtcdAccess(endpoints, prefix, user, password, certificates, cert, key, timeout);
+        return new EtcdAccess(written, prefix, user, password, certificates, cert, key, timeout);
     }
 
     /**
      * Returns a copy that presents a TLS client certificate to etcd. The certificate and the private key are PEM files.
      */
     public EtcdAccess withIdentity(Path certificate, Path privateKey) {
-        return new EtcdAccess(endpoints, prefix, user, password, cacert, certificate, privateKey, timeout);
+        return new EtcdAccess(written, prefix, user, password, cacert, certificate, privateKey, timeout);
     }
 
     /**
@@ -223,7 +239,16 @@ public final class EtcdAccess {
         if (newTimeout.toMillis() < 1 || newTimeout.toMillis() > Integer.MAX_VALUE) {
             throw invalid("The timeout for etcd must be at least 1 ms.");
         }
-        return new EtcdAccess(endpoints, prefix, user, password, cacert, cert, key, newTimeout);
+        return new EtcdAccess(written, prefix, user, password, cacert, cert, key, newTimeout);
+    }
+
+    /** Returns advice for a connection that has failed, if TLS is used without having been asked for by name. */
+    String schemeAdvice() {
+        boolean isImplied = written.stream().anyMatch(endpoint -> !endpoint.matches("https?:/.*"));
+        return isImplied && endpoints.stream().anyMatch(url -> url.getProtocol().equals("https"))
+                ? " An endpoint without a scheme uses TLS here. If etcd has none, write http:// before each endpoint;"
+                        + " a password then travels in clear."
+                : "";
     }
 
     static LivesetException invalid(String sentence) {

@@ -46,10 +46,17 @@ final class EtcdHealth {
      */
     List<String> check(boolean trustsHistory) throws IOException {
         List<String> warnings = new ArrayList<>();
-        String refusal = mayCompact ? null : probeCompaction();
+        long newest = readAt(0).part("header").number("revision");
+        boolean isShared = !ForeignKeys.areAbsent(etcd);
+        if (isShared && !isHistoryShort(newest)) {
+            warnings.add(
+                    "Liveset does not compact etcd's history, because etcd has keys of another application, or this"
+                            + " user may not list all keys. Nothing else has compacted it lately, so etcd will fill up within days"
+                            + " and then refuse all writes. Run every member of etcd with --auto-compaction-retention=1h.");
+        }
+        String refusal = mayCompact || isShared ? null : probeCompaction();
         if (refusal != null) {
             // A failure counts only if etcd answers other requests, and the probe then fails again.
-            long newest = readAt(0).part("header").number("revision");
             refusal = probeCompaction();
             if (refusal != null && !(trustsHistory && isHistoryShort(newest))) {
                 warnings.add("etcd does not allow this user to compact its history (" + refusal + "), so it will fill"
@@ -57,7 +64,7 @@ final class EtcdHealth {
                         + " member of etcd with --auto-compaction-retention=1h.");
             }
         }
-        mayCompact = refusal == null;
+        mayCompact = refusal == null && !isShared;
         Space fullest = null;
         for (int member = 0; member < etcd.members(); member++) {
             Space space = space(etcd.to(member));

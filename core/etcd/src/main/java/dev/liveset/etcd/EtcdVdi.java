@@ -24,9 +24,9 @@ import org.jspecify.annotations.NullMarked;
  * is applied within 30 seconds or never. To provide both guarantees, each write is conditional on the current version
  * of an extra etcd key. Only this object writes that key, and the key expires with an etcd lease.
  *
- * <p>etcd keeps old values until a client compacts its history. This object compacts the history of all keys in the
- * cluster every five minutes, as Kubernetes does. {@link #warning()} returns a warning if etcd does not permit
- * compaction or is running out of space.
+ * <p>etcd keeps old values until a client compacts its history. A compaction affects all keys, so this object
+ * compacts every five minutes only while the cluster holds nothing but statefiles. {@link #warning()} returns a warning
+ * if nothing compacts the history, or etcd is running out of space.
  */
 @NullMarked
 public final class EtcdVdi implements StatefileVdi, FormatGuard {
@@ -103,7 +103,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
             throw new LivesetException(
                     Code.CANNOT_ACCESS_STATEFILE,
                     "The statefile in etcd cannot be reached: " + e.getMessage()
-                            + "; check the endpoints, the certificates and the user.",
+                            + "; check the endpoints, the certificates and the user." + access.schemeAdvice(),
                     e);
         }
     }
@@ -140,7 +140,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
         into.position(into.limit());
     }
 
-    private static byte[] decoded(String base64) throws IOException {
+    static byte[] decoded(String base64) throws IOException {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
@@ -243,6 +243,10 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
             } else if (now - compactedNanos > HISTORY_NANOS) {
                 long forget = revisionToCompact;
                 compactedNanos = now;
+                revisionToCompact = 0;
+                if (!ForeignKeys.areAbsent(etcd)) {
+                    return; // The health check warns unless something else compacts.
+                }
                 revisionToCompact = revision;
                 if (forget > 0) {
                     EtcdAnswer unused = etcd.callMember("kv/compaction", "{\"revision\":\"" + forget + "\"}");

@@ -34,8 +34,33 @@ class EtcdAccessTest {
     @Test
     void shouldReadWhatEtcdctlTakes() {
         EtcdAccess access = EtcdAccess.parse("https:/10.0.0.1:2379,10.0.0.2,http://[::1]:1 prefix=/p/ timeout=500ms");
-        assertEquals("etcd:https://10.0.0.1:2379,http://10.0.0.2:2379,http://[::1]:1 prefix=/p", access.toString());
+        assertEquals("etcd:https://10.0.0.1:2379,https://10.0.0.2:2379,http://[::1]:1 prefix=/p", access.toString());
         assertEquals(500, access.timeout.toMillis());
+    }
+
+    @Test
+    void shouldSendAPasswordInClearOnlyToAnEndpointThatSaysSo() {
+        EtcdAccess plain = EtcdAccess.of("10.0.0.1", "http://10.0.0.2");
+        assertEquals("etcd:http://10.0.0.1:2379,http://10.0.0.2:2379 prefix=/liveset", plain.toString());
+        for (EtcdAccess secret : List.of(
+                plain.withUser("me", "secret"), plain.withTrust(directory), plain.withIdentity(directory, directory))) {
+            assertEquals("etcd:https://10.0.0.1:2379,http://10.0.0.2:2379 prefix=/liveset", secret.toString());
+        }
+    }
+
+    @Test
+    void shouldSayHowToReachAPlainEtcdWithAPassword() throws Exception {
+        try (EtcdServers servers = EtcdServers.start(directory, "http", 1)) {
+            servers.open(EtcdAccess.of(servers.endpoints()).withUser("me", "secret"))
+                    .close();
+            EtcdAccess bare = EtcdAccess.of(servers.endpoint(0).replace("http://", ""));
+            servers.open(bare).close();
+
+            String why = assertThrows(LivesetException.class, () -> EtcdVdi.open(bare.withUser("me", "secret")))
+                    .getMessage();
+
+            assertTrue(why.contains("write http:// before each endpoint"), why);
+        }
     }
 
     @Test

@@ -93,6 +93,40 @@ class EtcdHealthTest {
     }
 
     @Test
+    void shouldCompactOnlyWhileEtcdHoldsNothingButStatefiles() throws Exception {
+        try (EtcdVdi vdi = open(servers.endpoint(0));
+                EtcdVdi otherPool = open(servers.endpoint(0) + " prefix=/lab")) {
+            write(otherPool, 1);
+            for (String name : List.of("/app", "/liveset/config", "zoo")) {
+                String key = "{\"key\":\"" + EtcdGateway.base64(name) + "\"}";
+                etcd.call("kv/put", key);
+                writeForElevenMinutes(vdi);
+                readFirstRevision();
+                assertContains("--auto-compaction-retention", nextWarning(vdi));
+                etcd.call("kv/deleterange", key);
+            }
+
+            writeForElevenMinutes(vdi);
+            assertContains(
+                    "compacted",
+                    assertThrows(EtcdRefusal.class, this::readFirstRevision).getMessage());
+            etcd.call("kv/put", "{\"key\":\"AQ==\"}");
+            assertEquals("", nextWarning(vdi), "the history is short");
+        }
+    }
+
+    private void readFirstRevision() throws IOException {
+        etcd.call("kv/range", "{\"key\":\"AQ==\",\"revision\":\"1\"}");
+    }
+
+    private void writeForElevenMinutes(EtcdVdi vdi) throws IOException {
+        for (int second = 0; second < 660; second += 10) {
+            clock.addAndGet(TimeUnit.SECONDS.toNanos(10));
+            write(vdi, 1);
+        }
+    }
+
+    @Test
     void shouldWarnBeforeTheQuotaAndGiveTheReasonAtIt() throws Exception {
         try (EtcdVdi vdi = open(servers.endpoint(0))) {
             while (nextWarning(vdi).isEmpty()) {

@@ -52,7 +52,14 @@ public record PoolFile(PoolConfig pool, Path statefile, int maxVms, InetSocketAd
 
     /** Resolves a statefile name from the configuration. The empty name means the statefile in this file. */
     public Path disk(String name) {
-        return name.isEmpty() ? statefile : Path.of(name);
+        // The pool may have stored etcd's endpoints without the http:// that this file spells out.
+        return name.isEmpty()
+                        || statefile
+                                .toString()
+                                .replace("http:/", "")
+                                .equals(Path.of(name).toString().replace("http:/", ""))
+                ? statefile
+                : Path.of(name);
     }
 
     /** Reads the file; throws {@link LivesetException} that names what is wrong in it, and where. */
