@@ -33,6 +33,10 @@ public final class KeptWatchdog implements Watchdog {
         return this;
     }
 
+    public boolean isRunning() {
+        return runningNanos != 0;
+    }
+
     public Watchdog handle() {
         return handle;
     }

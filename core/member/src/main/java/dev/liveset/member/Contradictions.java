@@ -1,9 +1,9 @@
 package dev.liveset.member;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumSet;
+import java.util.Set;
 
-/** Finds builder settings that cancel each other. They are only reported, because released programs may have them. */
+/** Refuses builder settings that cancel each other. */
 final class Contradictions {
     enum Setting {
         WATCHDOG,
@@ -13,31 +13,22 @@ final class Contradictions {
         PLANNER
     }
 
-    private final List<Setting> given = new ArrayList<>();
+    private final Set<Setting> given = EnumSet.noneOf(Setting.class);
 
     void note(Setting setting) {
         given.add(setting);
     }
 
-    /** Returns one warning for each contradiction. */
-    List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
-        if (given.contains(Setting.WATCHDOG) && given.contains(Setting.SHADOW)) {
-            boolean isShadow = given.lastIndexOf(Setting.SHADOW) > given.lastIndexOf(Setting.WATCHDOG);
-            warnings.add(both(
-                    "watchdog(...) and shadow()",
-                    isShadow ? "It runs without a watchdog, so its VMs are not protected" : "It arms the watchdog"));
-        }
-        if (given.contains(Setting.OWN_SCHEDULER) && given.contains(Setting.VMS)) {
-            warnings.add(both("vms(...) and scheduler(...) or livesetOnly(...)", "Liveset starts no VM on this host"));
-        }
-        if (given.contains(Setting.OWN_SCHEDULER) && given.contains(Setting.PLANNER)) {
-            warnings.add(both("planner(...) and scheduler(...) or livesetOnly(...)", "The planner is never asked"));
-        }
-        return warnings;
+    void refuse() {
+        String scheduler = "scheduler(...) or livesetOnly(...)";
+        refuse(given.contains(Setting.WATCHDOG) && given.contains(Setting.SHADOW), "watchdog(...)", "shadow()");
+        refuse(given.contains(Setting.OWN_SCHEDULER) && given.contains(Setting.VMS), "vms(...)", scheduler);
+        refuse(given.contains(Setting.OWN_SCHEDULER) && given.contains(Setting.PLANNER), "planner(...)", scheduler);
     }
 
-    private static String both(String settings, String result) {
-        return "The member was built with both " + settings + ". " + result + ". Remove one of the two settings.";
+    static void refuse(boolean hasBoth, String one, String other) {
+        if (hasBoth) {
+            throw new IllegalStateException("a member takes either " + one + " or " + other + ", not both");
+        }
     }
 }

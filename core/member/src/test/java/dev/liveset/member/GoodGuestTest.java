@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.PoolEvent;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
@@ -20,7 +19,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -34,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member tells the application about its mistakes, and survives them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GoodGuestTest {
-    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private TestMachine machine;
     private Member.Builder builder;
     private Member member;
@@ -59,13 +56,7 @@ class GoodGuestTest {
     @BeforeEach
     void prepare(@TempDir Path root) {
         machine = new TestMachine(root, "a", new UUID(1, 1));
-        builder = machine.builder()
-                .createIfMissing("Office", TestMachine.TIMINGS, 30)
-                .customize(host -> host.listener(event -> {
-                    if (event instanceof PoolEvent.Warning warning) {
-                        warnings.add(warning.sentence());
-                    }
-                }));
+        builder = machine.builder().createIfMissing("Office", TestMachine.TIMINGS, 30);
     }
 
     @AfterEach
@@ -77,10 +68,6 @@ class GoodGuestTest {
         while (!condition.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(20_000_000);
         }
-    }
-
-    private void awaitWarning(String text) {
-        await(() -> warnings.stream().anyMatch(warning -> warning.contains(text)));
     }
 
     private void awaitProblem(String text) {
@@ -155,13 +142,18 @@ class GoodGuestTest {
     }
 
     @Test
-    @Tag("slow")
-    void shouldWarnOfSettingsThatCancelEachOther() {
-        member = builder.shadow().livesetOnly(() -> false).join().join();
+    void shouldRefuseSettingsThatCancelEachOther() {
+        Map<Member.Builder, String> mistakes = Map.of(
+                machine.builder().watchdog(() -> null).shadow(), "either watchdog(...) or shadow()",
+                machine.builder().shadow().watchdog(() -> null), "either watchdog(...) or shadow()",
+                machine.builder().livesetOnly(() -> false), "either vms(...) or scheduler(...)");
 
-        awaitWarning("both watchdog(...) and shadow(). It runs without a watchdog");
-        awaitWarning("both vms(...) and scheduler(...) or livesetOnly(...)");
-        assertFalse(machine.armed);
+        mistakes.forEach((wrong, expected) -> {
+            String why = assertThrows(IllegalStateException.class, wrong::start).getMessage();
+            assertTrue(why.contains(expected), why);
+            assertThrows(IllegalStateException.class, wrong::checkTakeover);
+        });
+        member = builder.shadow().start();
     }
 
     @Test

@@ -56,8 +56,7 @@ final class MachineProcess implements Hypervisor, Watchdog {
                 .directory(machine.directory)
                 .runDirectory(machine.directory.resolve("run"))
                 .watchdog(() -> machine)
-                .controlSocket()
-                .suspendOnClose();
+                .controlSocket();
         if (Boolean.parseBoolean(arguments[3])) {
             builder.livesetOnly(() -> !machine.running().isEmpty());
         } else {

@@ -369,7 +369,7 @@ class MemberTest {
         done(operations.setPool("tolerate", "1"));
 
         assertTrue(failure(first.leave()).getMessage().contains("VMs may be running"));
-        first.close();
+        first.handOver().join();
         assertEquals(Set.of(), first.live());
         Member next = start(creating(a)).joined().join();
         await(() -> next.master().isPresent() && !next.host().status().claims().isEmpty());
@@ -404,7 +404,10 @@ class MemberTest {
         assertEquals(MemberState.ONLINE, first.state());
         assertEquals(List.of(), a.history);
 
-        first.close();
+        a.hasNoWayOut = true;
+        assertThrows(LivesetException.class, first::close);
+        first.suspendAndClose(); // As at an exit, which leaves the watchdog running.
+        a.hasNoWayOut = false;
         a.hasSurvivors = true;
         Member next = start(creating(a).customize(host -> host.clock(() -> System.nanoTime() + 60_000_000_000L)));
         awaitProblem(next, "processes that it guarded");

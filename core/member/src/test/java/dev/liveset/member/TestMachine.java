@@ -113,7 +113,7 @@ final class TestMachine implements Hypervisor {
                 .self(id, name, address)
                 .directory(root.resolve(name))
                 .runDirectory(root.resolve(name + "-run"))
-                .watchdog(Handle::new)
+                .defaultWatchdog(Handle::new)
                 .vms(this, 4096);
     }
 

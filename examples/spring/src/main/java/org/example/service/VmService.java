@@ -37,7 +37,6 @@ public class VmService {
                 .directory(directory)
                 .watchdog(() -> KeeperWatchdog.start(keeper, directory.resolve("keeper")))
                 .vms(new ProcessHypervisor(settings.self()), settings.memoryMib())
-                .suspendOnClose()
                 .start();
     }
 

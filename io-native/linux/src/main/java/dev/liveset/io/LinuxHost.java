@@ -94,7 +94,7 @@ public final class LinuxHost {
                 .runDirectory(RUN_DIRECTORY)
                 .problems(JavaInstallation::problems)
                 .statefiles(place -> openStatefile(Path.of(place)))
-                .watchdog(() -> HardwareWatchdog.of(watchdog.provenBy(drillRecord())))
+                .defaultWatchdog(() -> HardwareWatchdog.of(watchdog.provenBy(drillRecord())))
                 .customize(host -> host.clock(clock))
                 .customize(host ->
                         avoidPauses(host, refusal -> refusal.filter(warned::add).ifPresent(warnings)));

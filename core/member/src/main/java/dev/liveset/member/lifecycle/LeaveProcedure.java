@@ -1,32 +1,18 @@
 package dev.liveset.member.lifecycle;
 
 import dev.liveset.agent.ReplacementRule.Occasion;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 
 /** Ends a member. The host leaves the pool and disarms its watchdog only if no VM may be running on it. */
 public final class LeaveProcedure implements Procedure {
     private static final long LIMIT_NANOS = 30 * SECOND;
-    /** How long to wait for a quiet moment. A process that closes its member is about to exit in any case. */
-    private static final long QUIET_NANOS = 25 * SECOND;
 
     private final long begunNanos;
     private final boolean mayHandOver;
-    private final long quietNanos;
 
     /** @param mayHandOver whether a host with VMs leaves them to the next process, instead of refusing */
     public LeaveProcedure(long nowNanos, boolean mayHandOver) {
-        this(nowNanos, mayHandOver, QUIET_NANOS);
-    }
-
-    /** Hands over without waiting for a quiet moment, because an attempt to suspend has waited already. */
-    public static LeaveProcedure atOnce(long nowNanos) {
-        return new LeaveProcedure(nowNanos, true, 0);
-    }
-
-    private LeaveProcedure(long nowNanos, boolean mayHandOver, long quietNanos) {
-        this.quietNanos = quietNanos;
         begunNanos = nowNanos;
         this.mayHandOver = mayHandOver;
     }
@@ -62,12 +48,7 @@ public final class LeaveProcedure implements Procedure {
         // Only the agent can tell whether VMs may run here that it has not read yet.
         boolean mustStay = last instanceof Step.Leave && answer.status() == Status.REFUSED;
         if (mayHaveVms(now) || mustStay && stage == Situation.Stage.LEARNING) {
-            boolean canWait = stage == Situation.Stage.ONLINE && spentNanos < quietNanos;
-            // A VM that is stopping may be gone by the agent's next tick, and the host must then leave instead.
-            boolean isBusy =
-                    canWait && now.status().claims().stream().anyMatch(claim -> claim.state() != ClaimState.RUNNING);
-            Step handOver = isBusy ? Step.Plain.WAIT : new Step.HandOver(canWait ? Occasion.PLANNED : Occasion.NEEDED);
-            return mayHandOver ? handOver : Step.refused(VMS_RUN);
+            return mayHandOver ? new Step.HandOver(Occasion.NEEDED) : Step.refused(VMS_RUN);
         } else if (mustStay && stage.isInPool() && !mayHandOver) {
             return Step.refused(answer.sentence());
         }

@@ -112,4 +112,8 @@ final class AgentFactory {
                             + " If the statefile has moved, give this host the new disk.");
         }
     }
+
+    boolean isWatchdogRunning() {
+        return kept != null && kept.isRunning();
+    }
 }

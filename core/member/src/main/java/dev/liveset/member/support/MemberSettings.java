@@ -39,7 +39,6 @@ public record MemberSettings(
         Supplier<Watchdog> watchdog,
         Function<PoolConfig, HeartbeatChannel> heartbeat,
         BooleanSupplier hasVms,
-        boolean suspendsOnClose,
         Consumer<LivesetHost.Builder> custom) {
     public static final int MAX_VMS = 65_536;
 

@@ -135,7 +135,7 @@ class MemberApiTest {
         pool.allowExtraResets(); // No fault causes this reset.
         UUID vm = pool.startVm("db1", "h3");
         assertTrue(failure(pool.member("h3").leave()).contains("VMs may be running"));
-        pool.member("h3").close();
+        pool.await(pool.member("h3").handOver());
         assertEquals(Optional.of(pool.host("h3")), pool.hostOf(vm));
         pool.play("60 expect-died 001", "60 expect-starts 1 2");
     }

@@ -51,7 +51,6 @@ class SuspensionTest {
 
     private void begin(boolean ownScheduler) {
         pool.eachHost((host, member) -> {
-            member.suspendOnClose();
             if (ownScheduler) {
                 member.livesetOnly(() -> !host.runningVms().isEmpty());
             }
@@ -168,6 +167,14 @@ class SuspensionTest {
         }
         pool.runUntil(() -> fate("h3") == Fate.Kind.FENCED);
         pool.runUntil(() -> ownScheduler || pool.hostOf(vms.get("h3")).isPresent());
+    }
+
+    @Test
+    void shouldThrowAndKeepRunningIfCloseCannotSuspend() {
+        begin(false);
+        pool.play("hang-all-storage for 60");
+        assertThrows(LivesetException.class, pool.member("h3")::close);
+        assertAllBack();
     }
 
     @Test
