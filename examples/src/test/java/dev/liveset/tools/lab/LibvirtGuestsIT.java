@@ -64,14 +64,7 @@ class LibvirtGuestsIT extends HypervisorContract {
                     .start();
             OPEN.add(power::destroyForcibly);
             machine = machine == null ? power.toHandle() : machine;
-            LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(machines.definitions())
-                    .uri(machines.uri(name))
-                    .withoutHook()
-                    .warnings(warning -> {})
-                    .movesBy(host -> new LibvirtRoute(machines.uri(host.name()), machines.memoryUri(host.name())))
-                    .build();
-            OPEN.add(hypervisor);
-            HYPERVISORS.put(name, hypervisor);
+            connect(name);
         }
         for (LibvirtHypervisor hypervisor : HYPERVISORS.values()) {
             assertEquals(Set.of(), firstAnswer(hypervisor));
@@ -83,6 +76,17 @@ class LibvirtGuestsIT extends HypervisorContract {
             DISKS.put(vm.vm(), disk);
             define(vm, disk.socket());
         }
+    }
+
+    private static void connect(String name) {
+        LibvirtHypervisor hypervisor = LibvirtHypervisor.builder(machines.definitions())
+                .uri(machines.uri(name))
+                .withoutHook()
+                .warnings(warning -> {})
+                .movesBy(host -> new LibvirtRoute(machines.uri(host.name()), machines.memoryUri(host.name())))
+                .build();
+        OPEN.add(hypervisor);
+        HYPERVISORS.put(name, hypervisor);
     }
 
     @AfterAll
@@ -237,6 +241,15 @@ class LibvirtGuestsIT extends HypervisorContract {
     @Override
     protected Hypervisor hypervisor() {
         return HYPERVISORS.get("h1");
+    }
+
+    @Override
+    protected Hypervisor successor() {
+        LibvirtHypervisor earlier = HYPERVISORS.get("h1");
+        OPEN.remove(earlier);
+        earlier.close();
+        connect("h1");
+        return hypervisor();
     }
 
     @Override
