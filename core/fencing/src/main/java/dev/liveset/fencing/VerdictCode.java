@@ -81,6 +81,11 @@ public enum VerdictCode {
             "the host showed no sign of life for its whole watchdog timeout",
             "PROTOCOL.md 3: silence rule",
             "one heartbeat or statefile write from the host within its watchdog timeout"),
+    /** The host was removed from the liveset because it had announced its reset, and the time for that had passed. */
+    HOST_RESET(
+            "the host announced its reset, and the time that it gave for that has passed",
+            "PROTOCOL.md 3: a newer boot ends the wait",
+            "the host not having fenced itself"),
     /** The host was removed from the liveset because it had rebooted, which proves that its previous run is over. */
     HOST_RESTARTED(
             "the host restarted before it was removed",

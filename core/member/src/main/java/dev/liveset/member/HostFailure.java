@@ -24,8 +24,8 @@ import java.util.Set;
  */
 @Internal
 public record HostFailure(String host, VerdictCode code, long atMillis, String detail) {
-    private static final Set<VerdictCode> REMOVALS =
-            Set.of(VerdictCode.HOST_REMOVED, VerdictCode.HOST_RESTARTED, VerdictCode.HOST_POWERED_OFF);
+    private static final Set<VerdictCode> REMOVALS = Set.of(
+            VerdictCode.HOST_REMOVED, VerdictCode.HOST_RESET, VerdictCode.HOST_RESTARTED, VerdictCode.HOST_POWERED_OFF);
 
     /** A host announces its fencing with its last sign of life. This allows for a delay in recording either. */
     private static final long ANNOUNCED_WITHIN_MILLIS = 5_000;
@@ -111,6 +111,7 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
             case OPERATOR -> "an operator forced it to stop while it was running protected VMs";
             case AGENT_FAILED -> "Liveset hit an internal error";
             case HOST_REMOVED -> "it stopped responding";
+            case HOST_RESET -> "it reset itself";
             case HOST_RESTARTED -> "it rebooted";
             case HOST_POWERED_OFF -> "it is powered off";
             case LEFT -> "it left the pool cleanly";
@@ -144,7 +145,7 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
             case AGENT_FAILED -> "Please report this as a bug, with the log of " + host + ".";
             case OPERATOR, LEFT -> "Start Liveset on " + host + ".";
             case START_REFUSED -> "For the reason, check the status on " + host + ".";
-            case HOST_RESTARTED, NO_LAST_WORDS -> "Check the previous boot's log on " + host + ".";
+            case HOST_RESET, HOST_RESTARTED, NO_LAST_WORDS -> "Check the previous boot's log on " + host + ".";
             case HOST_REMOVED ->
                 "Check " + host + "'s power, console and cables. It rejoins by itself once it has booted.";
             default -> "Check " + host + "'s power and console. It rejoins by itself once it has booted.";

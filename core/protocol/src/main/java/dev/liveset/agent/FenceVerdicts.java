@@ -140,9 +140,7 @@ final class FenceVerdicts {
                     host,
                     List.of(new Evidence(pool.host(host).name(), "said so"), lastSeen(host, nowNanos)));
         }
-        VerdictCode code = quorum.restarted(host)
-                ? VerdictCode.HOST_RESTARTED
-                : quorum.poweredOff(host) ? VerdictCode.HOST_POWERED_OFF : VerdictCode.HOST_REMOVED;
+        VerdictCode code = proofOfRemoval(host);
         List<Evidence> evidence = new ArrayList<>(List.of(lastSeen(host, nowNanos)));
         if (farewellBoot[host] != 0 && farewellBoot[host] == quorum.removedIncarnation(host)) {
             evidence.add(
@@ -154,6 +152,17 @@ final class FenceVerdicts {
             evidence.add(code == VerdictCode.HOST_POWERED_OFF ? 0 : 1, off);
         }
         return new Verdict(code, host, evidence);
+    }
+
+    private VerdictCode proofOfRemoval(int host) {
+        if (quorum.restarted(host)) {
+            return VerdictCode.HOST_RESTARTED;
+        } else if (quorum.poweredOff(host)) {
+            return VerdictCode.HOST_POWERED_OFF;
+        }
+        return quorum.hasAnnouncedResetPassed(host, quorum.removedIncarnation(host))
+                ? VerdictCode.HOST_RESET
+                : VerdictCode.HOST_REMOVED;
     }
 
     /** Returns the description of the named verdict, or the name itself if it comes from a later version. */

@@ -51,7 +51,7 @@ final class Reasons {
     /** Whether this can be why the host has dropped out. */
     static boolean hold(VerdictCode cause, Optional<UUID> host, Past past) {
         return switch (cause) {
-            case HOST_REMOVED, HOST_RESTARTED, NO_LAST_WORDS -> past.host(host, Moment.Host::hasFailed);
+            case HOST_REMOVED, HOST_RESET, HOST_RESTARTED, NO_LAST_WORDS -> past.host(host, Moment.Host::hasFailed);
             case LEFT -> past.host(host, one -> one.absence() != Moment.Absence.NONE);
             case START_REFUSED -> past.host(host, one -> one.isUp() && !one.isOnline());
             case STATEFILE_LOST -> past.host(host, one -> one.defect() == Defect.STORAGE_PATH);

@@ -186,7 +186,7 @@ final class LabScript {
                 in -> victim.storage(in ? "PLUGGED" : storageOut),
                 "reports that it cannot reach the statefile",
                 () -> victim.hasFailedWith(LivesetException.Code.CANNOT_ACCESS_STATEFILE),
-                List.of("HOST_REMOVED", "HOST_RESTARTED"),
+                List.of("HOST_RESET", "HOST_REMOVED", "HOST_RESTARTED"),
                 List.of("STATEFILE_LOST", "WATCHDOG_STARVED", "FENCE_REQUESTED", "NO_LAST_WORDS"));
         begin(step + " Storage cable of " + victim.name + (master ? ", the master" : ""), victim, master);
         cutOff(victim, master, cable);
@@ -199,7 +199,7 @@ final class LabScript {
                 victim::network,
                 "reports why it cannot join",
                 () -> !victim.lastFailure().isEmpty(),
-                List.of("NETWORK_LOST", "HOST_REMOVED", "HOST_RESTARTED"),
+                List.of("NETWORK_LOST", "HOST_RESET", "HOST_REMOVED", "HOST_RESTARTED"),
                 List.of("NETWORK_LOST", "NO_LAST_WORDS"));
         begin(step + " Network cable of " + victim.name + (master ? ", the master" : ""), victim, master);
         cutOff(victim, master, cable);
