@@ -190,7 +190,12 @@ class PatchNightIT extends OperatorStory {
         assertFalse(said.contains("h2 (2 of 2)"), said);
 
         pair.type("h3", "rm /etc/libvirt/hooks/qemu.d/broken");
-        pair.type("h1", said.split("To resume: ", 2)[1].split(" && ", 2)[0].replace(" --config h1.conf", ""));
+        pair.type(
+                "h1",
+                said.split("To resume: ", 2)[1]
+                        .strip()
+                        .replace(" --config h1.conf", "")
+                        .replaceFirst(" h2$", ""));
         assertHas(pair.type("h3", "virsh list --name"), "web");
         stop("web");
     }
