@@ -3,7 +3,9 @@ package dev.liveset.tools.lab;
 import static dev.liveset.tools.lab.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.daemon.support.OwnProcess;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("release")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SafeDefaultsIT extends OperatorStory {
+    private static final Path JAR = Path.of("target/liveset.jar").toAbsolutePath();
     private static final String CONSOLE = "<graphics type='vnc' socket='/run/%s.vnc' passwd='s3same42'/>";
 
     private void save(String vm) throws Exception {
@@ -94,6 +97,61 @@ class SafeDefaultsIT extends OperatorStory {
 
     @Test
     @Order(4)
+    void shouldOverruleOnlyTheObjectionsThatAreNamed() throws Exception {
+        pair.type("h1", "cd /var/lib/libvirt && truncate -s 1M swap setup.iso");
+        define(
+                "h1",
+                "picky",
+                drive("disk", "/var/lib/libvirt/swap", "vdb") + drive("cdrom", "/var/lib/libvirt/setup.iso", "hdc"));
+
+        String refusal = pair.attempt("h1", "liveset vm protect --anyway=local-disk picky");
+        assertHas(refusal, "local-iso: no other host can reach the ISO file");
+        assertHas(refusal, "use --anyway=local-disk,local-iso.");
+        assertHas(pair.attempt("h1", "liveset vm protect --anyway=swap picky"), "--anyway");
+        assertHas(pair.type("h1", "liveset vm protect --anyway=local-disk,local-iso picky"), "is protected");
+        assertHas(pair.type("h1", "liveset vm protect --anyway picky order=2"), "is protected");
+        assertHas(pair.type("h1", "liveset vm protect picky --anyway"), "is protected");
+    }
+
+    @Test
+    @Order(5)
+    void shouldProtectADomainByItsNameFromJava() throws Exception {
+        define("h1", "named", CONSOLE.formatted("named"));
+        define("h1", "tied", drive("disk", "/var/lib/libvirt/swap-2", "vdb"));
+        pair.type("h1", "truncate -s 1M /var/lib/libvirt/swap-2 && virsh start named");
+        Files.writeString(directory.resolve("Protect.java"), """
+                import dev.liveset.io.libvirt.*;
+                import java.nio.file.Path;
+
+                class Protect {
+                    public static void main(String[] args) throws Exception {
+                        var libvirt = LibvirtHypervisor.builder(Path.of(args[0])).uri(args[1]);
+                        try (var pool = dev.liveset.member.PoolClient.connect(Path.of("h1.state"))) {
+                            DomainAdoption.protect(libvirt, pool, "named").orThrow();
+                            DomainAdoption.protect(libvirt, pool, "named").orThrow();
+                            System.out.println(DomainAdoption.protect(libvirt, pool, "tied").sentence());
+                            DomainAdoption.protect(libvirt, pool, "tied", Objection.LOCAL_DISK).orThrow();
+                        }
+                    }
+                }
+                """);
+
+        String said = pair.type(
+                "h1",
+                "%s -XX:TieredStopAtLevel=1 -cp %s Protect.java %s \"$LIBVIRT_DEFAULT_URI\""
+                        .formatted(OwnProcess.java(), JAR, pair.machines.definitions()));
+
+        assertHas(said, "local-disk: no other host can reach the disk");
+        assertHas(Files.readString(shared("named", ".xml")), "s3same42");
+        pair.type("h1", "virsh destroy named");
+        await("it is restarted", () -> pair.machines.runs("h1", "named") || pair.machines.runs("h2", "named"));
+        stop("named");
+        start("tied", "h1");
+        stop("tied");
+    }
+
+    @Test
+    @Order(6)
     void shouldEndThePermitWithTheRunWhileTheDaemonIsDown() throws Exception {
         protect("moved");
         protect("reverted");

@@ -3,13 +3,21 @@ package dev.liveset.daemon.cli;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.setup.VmAdoption;
 import dev.liveset.daemon.support.LogOptions;
+import dev.liveset.io.libvirt.Objection;
 import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Stack;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,6 +27,19 @@ import picocli.CommandLine.Parameters;
         description = "Lists and manages the VMs of the pool. Works on any host.",
         mixinStandardHelpOptions = true)
 public final class VmCommand {
+    /** A value needs an equals sign, so that {@code --anyway db1} does not take the VM's name for one. */
+    static final class AllUnlessNamed implements IParameterPreprocessor {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli passes a Stack.
+        public boolean preprocess(Stack<String> words, CommandSpec command, ArgSpec option, Map<String, Object> how) {
+            if (" ".equals(how.get("separator"))) {
+                words.push(
+                        Stream.of(Objection.values()).map(Objection::toString).collect(Collectors.joining(",")));
+            }
+            return false;
+        }
+    }
+
     @Command(
             name = "protect",
             description = {
@@ -29,8 +50,15 @@ public final class VmCommand {
             mixinStandardHelpOptions = true)
     int protect(
             @Mixin RunningHost host,
-            @Option(names = "--anyway", description = "Accept a VM that fails the start check, as with a local disk.")
-                    boolean anyway,
+            @Option(
+                            names = "--anyway",
+                            arity = "0..1",
+                            split = ",",
+                            paramLabel = "WHAT",
+                            preprocessor = AllUnlessNamed.class,
+                            description = "Accept these objections, as in --anyway=local-disk, or all if you name none:"
+                                    + " ${COMPLETION-CANDIDATES}.")
+                    List<Objection> anyway,
             @Parameters(index = "0", paramLabel = "NAME", description = "The name of the domain.") String name,
             @Parameters(
                             index = "1..*",
@@ -41,7 +69,7 @@ public final class VmCommand {
             throws InterruptedException {
         LogOptions.off();
         VmAdoption adoption = new VmAdoption(host.config(), words -> host.reply(words.toArray(String[]::new)));
-        Reply reply = adoption.protect(name, more == null ? List.of() : more, anyway);
+        Reply reply = adoption.protect(name, more == null ? List.of() : more, anyway == null ? List.of() : anyway);
         return reply.code() == 0 ? host.say(reply.text()) : host.refuse(reply.text());
     }
 

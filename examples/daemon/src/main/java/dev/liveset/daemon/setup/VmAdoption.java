@@ -10,6 +10,7 @@ import dev.liveset.daemon.support.PlainText;
 import dev.liveset.io.libvirt.DomainAdoption;
 import dev.liveset.io.libvirt.LibvirtDomains;
 import dev.liveset.io.libvirt.LibvirtDomains.Domain;
+import dev.liveset.io.libvirt.Objection;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,9 +45,9 @@ public final class VmAdoption implements DomainAdoption.Pool {
 
     /**
      * @param more settings as for {@code vm add}
-     * @param anyway whether to accept a VM that fails the start check
+     * @param accepted the objections that the operator overrules
      */
-    public Reply protect(String name, List<String> more, boolean anyway) throws InterruptedException {
+    public Reply protect(String name, List<String> more, List<Objection> accepted) throws InterruptedException {
         this.more = more;
         Reply here = ask("host", "name");
         if (here.code() != 0) {
@@ -54,14 +56,14 @@ public final class VmAdoption implements DomainAdoption.Pool {
         try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), patience)) {
             DomainAdoption adoption = new DomainAdoption(libvirt, this);
             Domain domain = adoption.find(name);
-            List<String> objections = anyway ? List.of() : adoption.objections(domain);
-            if (!objections.isEmpty()) {
-                return Reply.refused(PlainText.of(name) + " cannot be protected, because a restart could fail:"
-                        + objections.stream()
-                                .map(why -> "\n  " + PlainText.of(why))
-                                .collect(Collectors.joining()) + "\nTo protect it regardless, use --anyway.");
+            Set<Objection> objections = adoption.objectionKinds(domain);
+            CommandResult result = adoption.protect(domain, Set.copyOf(accepted));
+            if (!accepted.containsAll(objections)) {
+                return Reply.refused(
+                        result.sentence().lines().map(PlainText::of).collect(Collectors.joining("\n"))
+                                + "\nTo protect it regardless, use --anyway="
+                                + objections.stream().map(Objection::toString).collect(Collectors.joining(",")) + ".");
             }
-            CommandResult result = adoption.protect(domain);
             return result.status() == Status.DONE
                     ? Reply.done(summary(domain, PlainText.of(name), here.text())
                             + ("\n" + result.sentence()).stripTrailing())

@@ -13,6 +13,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -50,6 +52,11 @@ public final class DomainAdoption {
         this.pool = pool;
     }
 
+    /** @param pool this host's member, or a client of it */
+    public DomainAdoption(LibvirtDomains libvirt, dev.liveset.member.Pool pool) {
+        this(libvirt, new AdoptingPool(pool));
+    }
+
     /** Returns the domain that the name means on this host, or throws if there is no single one. */
     public Domain find(String name) throws IOException, InterruptedException {
         Optional<Domain> local = libvirt.local(name);
@@ -68,17 +75,26 @@ public final class DomainAdoption {
         return libvirt.shared(shared);
     }
 
-    /** Returns why a restart would fail, or might use an outdated definition. Only an operator should overrule these. */
+    /** Returns why a restart would fail, or might use outdated data. Only an operator should overrule these. */
     public List<String> objections(Domain domain) throws IOException, InterruptedException {
-        List<String> found = new ArrayList<>();
-        domain.problems().stream()
-                .filter(problem -> problem.effect() != StartProblem.Effect.RISK)
-                .forEach(problem -> found.add(words(problem)));
+        return problems(domain).stream().map(DomainAdoption::words).toList();
+    }
+
+    /** Returns the kinds of the {@link #objections}, which are what {@link #protect(Domain, Set)} must accept. */
+    public Set<Objection> objectionKinds(Domain domain) throws IOException, InterruptedException {
+        return problems(domain).stream().map(StartProblem::objection).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private List<StartProblem> problems(Domain domain) throws IOException, InterruptedException {
+        List<StartProblem> found = new ArrayList<>(domain.problems());
+        found.removeIf(problem -> problem.effect() == StartProblem.Effect.RISK);
         Optional<String> home = libvirt.otherHome(domain.id());
         if (home.isPresent() && !pool.has(domain.id())) {
-            found.add(
-                    "it last ran on " + home.get()
-                            + ", so this host's definition may be outdated. Protect it there, unless you know that the definition here is current.");
+            found.add(new StartProblem(
+                    StartProblem.Effect.NOT_HERE,
+                    "it last ran on " + home.get() + ", so this host's definition may be outdated",
+                    "Protect it there, unless you know that the definition here is current.",
+                    Objection.OLD_DEFINITION));
         }
         return found;
     }
@@ -99,14 +115,45 @@ public final class DomainAdoption {
         return problem.what() + ". " + problem.fix();
     }
 
-    /** Shares the domain and makes it a protected VM, whatever the {@link #objections}. A stopped domain stays stopped. */
+    /**
+     * Protects this host's domain with this name, as {@code liveset vm protect} does; see
+     * {@link #protect(Domain, Set)}.
+     *
+     * @param pool this host's member, or a client of it
+     */
+    public static CommandResult protect(
+            LibvirtHypervisor.Builder libvirt, dev.liveset.member.Pool pool, String name, Objection... accepted)
+            throws IOException, InterruptedException {
+        try (LibvirtDomains domains = libvirt.domains()) {
+            DomainAdoption adoption = new DomainAdoption(domains, pool);
+            return adoption.protect(adoption.find(name), Set.copyOf(List.of(accepted)));
+        }
+    }
+
+    /** Like {@link #protect(Domain, Set)}, and accepts no objection. */
     public CommandResult protect(Domain domain) throws IOException, InterruptedException {
+        return protect(domain, Set.of());
+    }
+
+    /**
+     * Shares the domain and makes it a protected VM. A running domain keeps running, and a stopped one stays stopped. The
+     * result is a refusal that lists the {@link #objections}, unless all of them are accepted.
+     */
+    public CommandResult protect(Domain domain, Set<Objection> accepted) throws IOException, InterruptedException {
+        String objections = problems(domain).stream()
+                .filter(problem -> !accepted.contains(problem.objection()))
+                .map(problem -> "\n  " + problem.objection() + ": " + words(problem))
+                .collect(Collectors.joining());
+        if (!objections.isEmpty()) {
+            return CommandResult.refused(
+                    domain.name() + " cannot be protected, because a restart could fail:" + objections);
+        }
         boolean isInPool = pool.has(domain.id());
         if (isInPool && libvirt.isRetired(domain.id())) {
             libvirt.share(domain); // An older export has brought back a VM that was unprotected since.
         }
         CommandResult added = isInPool ? pool.protect(domain.id()) : add(domain);
-        if (added.status() == CommandResult.Status.DONE) {
+        if (added.status() == CommandResult.Status.DONE && accepted.contains(Objection.LOCAL_DISK)) {
             libvirt.acceptLocalDisks(domain.id());
         }
         if (added.status() != CommandResult.Status.DONE || !domain.runsHere()) {

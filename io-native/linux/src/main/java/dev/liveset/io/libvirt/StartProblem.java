@@ -7,9 +7,14 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param what the problem, worded to follow a colon
  * @param fix what to do, as a sentence; empty if {@code what} says it
+ * @param objection what an operator must accept to protect the VM nevertheless, unless the problem is a mere risk
  */
 @NullMarked
-public record StartProblem(Effect effect, String what, String fix) {
+public record StartProblem(Effect effect, String what, String fix, Objection objection) {
+    public StartProblem(Effect effect, String what, String fix) {
+        this(effect, what, fix, Objection.START_CHECK);
+    }
+
     /** What follows from a problem. */
     public enum Effect {
         /** This host cannot start the VM. */

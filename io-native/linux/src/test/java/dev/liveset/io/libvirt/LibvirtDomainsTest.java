@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +94,31 @@ class LibvirtDomainsTest {
             assertEquals(Map.of("db", VM), setup.shared());
             assertEquals(Optional.empty(), late.unprotect(VM, false));
             assertEquals(Map.of(), setup.shared());
+        }
+    }
+
+    @Test
+    void shouldProtectADomainOnlyIfEachOfItsObjectionsIsAccepted() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            List<StartProblem> problems = List.of(
+                    new StartProblem(StartProblem.Effect.ONLY_HERE, "it is local", "Move it.", Objection.LOCAL_DISK),
+                    new StartProblem(StartProblem.Effect.NOT_HERE, "it lacks a network", "Add it."),
+                    new StartProblem(StartProblem.Effect.RISK, "it cannot migrate", ""));
+            LibvirtDomains.Domain domain = new LibvirtDomains.Domain(VM, "db", 64, false, List.of(), false, problems);
+            CommandResult late = new CommandResult(CommandResult.Status.UNKNOWN, "");
+            DomainAdoption adoption = new DomainAdoption(setup, new FixedPool(false, late));
+
+            assertEquals(CommandResult.Status.REFUSED, adoption.protect(domain).status());
+            assertEquals(
+                    CommandResult.refused("db cannot be protected, because a restart could fail:\n"
+                            + "  local-disk: it is local. Move it."),
+                    adoption.protect(domain, Set.of(Objection.START_CHECK)));
+            assertEquals(Map.of(), setup.shared());
+
+            assertEquals(late, adoption.protect(domain, Set.of(Objection.START_CHECK, Objection.LOCAL_DISK)));
+            assertEquals(Map.of("db", VM), setup.shared());
         }
     }
 

@@ -1,0 +1,65 @@
+package dev.liveset.io.libvirt;
+
+import dev.liveset.LivesetException;
+import dev.liveset.VmId;
+import dev.liveset.member.Pool;
+import dev.liveset.member.PoolView;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmRecord;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/** Sends the commands of a {@link DomainAdoption} to a member or a client. */
+record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
+    @Override
+    public boolean has(VmId vm) throws IOException {
+        try {
+            PoolView view = pool.view().join();
+            if (view.isStale() || !view.isOnline()) {
+                throw new IOException("this host is not online");
+            }
+            return view.vm(vm.uuid()).isPresent();
+        } catch (CompletionException e) {
+            throw new IOException("this host is not online", e.getCause());
+        }
+    }
+
+    @Override
+    public CommandResult add(LibvirtDomains.Domain domain) {
+        return await(() -> pool.operations().add(domain.id().uuid(), domain.name(), domain.memoryMib(), Map.of()));
+    }
+
+    @Override
+    public CommandResult protect(VmId vm) {
+        return await(() -> pool.operations().update(vm.uuid(), spec -> spec.protection(VmRecord.Protection.RESTART)));
+    }
+
+    @Override
+    public CommandResult startHere(VmId vm) {
+        return await(() -> pool.operations().start(vm.uuid(), pool.id()).done());
+    }
+
+    @Override
+    public CommandResult release(VmId vm) {
+        return await(() -> pool.operations().release(vm.uuid()));
+    }
+
+    @Override
+    public CommandResult remove(VmId vm) {
+        return await(() -> pool.operations().remove(vm.uuid()));
+    }
+
+    /** A command that is rejected at once was never sent. After any later failure, it may still take effect. */
+    private static CommandResult await(Supplier<CompletableFuture<CommandResult>> command) {
+        try {
+            return command.get().join();
+        } catch (LivesetException e) {
+            return CommandResult.refused(String.valueOf(e.getMessage()));
+        } catch (CompletionException e) {
+            return new CommandResult(CommandResult.Status.UNKNOWN, String.valueOf(e.getMessage()));
+        }
+    }
+}
