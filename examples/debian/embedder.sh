@@ -32,15 +32,19 @@ is_armed_with_all() {
 
 await_armed() { await "$1 is armed" 8 is_armed_with_all "$1"; }
 
+has_protected() { remote "$1" "journalctl -q -o cat -b -u ha-host | grep -q 'order protect done'" </dev/null; }
+
 step_embedder_set_up() {
     build_example
     make_guest db1 /mnt/shared
     mkdir -p "$RUN/nfs/domains"
-    sed "s|</name>|&<uuid>$EMBEDDED_VM</uuid>|" "$RUN/nfs/db1.xml" >"$RUN/nfs/domains/$EMBEDDED_VM.xml"
+    sed "s|</name>|&<uuid>$EMBEDDED_VM</uuid>|" "$RUN/nfs/db1.xml" >"$RUN/nfs/embedded.xml"
     together install_example
     together await_armed
-    on beta "echo protect >/run/order.new && mv /run/order.new /run/order"
+    on beta "virsh define /mnt/shared/embedded.xml && virsh start db1"
     await "db1 runs" .5 has_passed db1 boots 0
+    on beta "echo protect >/run/order.new && mv /run/order.new /run/order"
+    await "db1 is protected" 2 has_protected beta
 }
 
 step_embedder_stop() {

@@ -1,6 +1,8 @@
 import dev.liveset.io.LinuxHost;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
+import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.VmSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -28,6 +30,10 @@ class Operator {
         System.out.println("the operator listens");
     }
 
+    static CommandResult protectWithoutLibvirt(Member member, String name) throws Exception {
+        return member.operations().protect(VmSpec.builder(DB, name).memoryMib(4096).build()).get();
+    }
+
     private static void takeOrder(Member member) {
         String order = "";
         try {
@@ -43,7 +49,7 @@ class Operator {
 
     private static Object carryOut(Member member, String[] words) throws Exception {
         switch (words[0]) {
-            case "protect" -> HaHost.protect(member, DB);
+            case "protect" -> HaHost.protect(member, "db1");
             case "stop" -> member.operations().stop(DB).done().get().orThrow();
             case "edit" -> member.operations().update(DB, vm -> vm.memoryMib(2048)).get().orThrow();
             case "ha-off" -> member.operations().enableHa(false).get().orThrow();

@@ -20,7 +20,8 @@ import javax.tools.ToolProvider;
 final class ReadmeProgram {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final Path MADE = Path.of("target/machines/readme").toAbsolutePath();
-    private static final String LIBVIRT = "LibvirtHypervisor.builder(Path.of(\"/mnt/shared/domains\")).build()";
+    private static final String LIBVIRT = "LIBVIRT.build()";
+    private static final String PROTECT = "DomainAdoption.protect(LIBVIRT, member.joined().get(), name)";
     private static final String STARTED = ".start();";
     private static final String POM = """
             <project>
@@ -85,7 +86,7 @@ final class ReadmeProgram {
 
     private static Path writeSources(Path checkout, Path directory) throws IOException {
         String example = find(checkout, "```java\n(import dev.liveset.io.*?)```");
-        assertTrue(example.contains(LIBVIRT), example);
+        assertTrue(example.contains(LIBVIRT) && example.contains(PROTECT), example);
         Files.createDirectories(directory);
         assertTrue(example.contains(STARTED), example);
         for (String helper : List.of("MachineVms.java", "Operator.java")) {
@@ -94,6 +95,7 @@ final class ReadmeProgram {
         return Files.writeString(
                 directory.resolve("HaHost.java"),
                 example.replace(LIBVIRT, "new MachineVms()")
+                        .replace(PROTECT, "Operator.protectWithoutLibvirt(member.joined().get(), name)")
                         .replace("10.0.0.", "10.9.0.")
                         .replace(STARTED, STARTED + " Operator.serve(member);"));
     }

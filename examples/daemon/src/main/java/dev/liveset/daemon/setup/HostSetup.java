@@ -14,6 +14,8 @@ import dev.liveset.io.Finding;
 import dev.liveset.io.LocalAddresses;
 import dev.liveset.io.XenHost;
 import dev.liveset.io.libvirt.LibvirtDomains;
+import dev.liveset.io.libvirt.LibvirtHypervisor;
+import dev.liveset.recovery.settings.Spellings;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -130,7 +132,7 @@ final class HostSetup {
         long unused = Amounts.memoryMib(settings.get("memory").orElse("1 GiB"));
     }
 
-    /** Checks, before anything is changed, what would otherwise only show in the daemon's log. */
+    /** Checks, before the pool is changed, what would otherwise only show in the daemon's log. Installs the hook last. */
     void checkMachine(Settings settings, PoolConfig pool, List<InetSocketAddress> own) throws InterruptedException {
         for (InetSocketAddress address : own) {
             try {
@@ -147,6 +149,14 @@ final class HostSetup {
                 .flatMap(device -> WatchdogCheck.beforeUse(settings, pool.timings(), ROOT));
         if (watchdog.isPresent()) {
             throw Settings.invalid("Nothing was changed. " + watchdog.get().text());
+        }
+        if (!settings.isLivesetOnly()) {
+            LibvirtHypervisor.Builder libvirt =
+                    LibvirtHypervisor.builder(settings.joinDirectory()).uri(settings.libvirt());
+            boolean lacksHook = settings.get("no-hook").flatMap(Spellings::flag).orElse(false);
+            try (LibvirtHypervisor hypervisor = (lacksHook ? libvirt.withoutHook() : libvirt).build()) {
+                hypervisor.setUp();
+            }
         }
     }
 
@@ -178,9 +188,6 @@ final class HostSetup {
 
     /** Starts the daemon and waits until the host is online. Returns false if this host's daemon must be started by hand. */
     boolean start(Settings settings, PoolConfig pool) throws IOException, InterruptedException {
-        if (!settings.isLivesetOnly()) {
-            installHook(settings);
-        }
         if (startBy == null && !config.equals(Path.of(CONFIG))) {
             return false;
         }
@@ -202,15 +209,6 @@ final class HostSetup {
             backoff.pause();
         }
         return true;
-    }
-
-    private static void installHook(Settings settings) throws InterruptedException {
-        try (LibvirtDomains libvirt = new LibvirtDomains(settings.domains(), settings.libvirt(), LEAST_PATIENCE)) {
-            libvirt.installHook();
-        } catch (IOException e) {
-            System.err.println("Warning: the libvirt hook is not in effect: " + e.getMessage()
-                    + ". To try again: liveset doctor --here --install-hook");
-        }
     }
 
     /** How long to wait for one step that can hang. Slow machines need slow timings, and get more time here too. */

@@ -37,7 +37,9 @@ final class HostCare {
             if (xendomains.isPresent()) {
                 throw new LivesetException(LivesetException.Code.INVALID_CONFIG, xendomains.get());
             }
-            writeHook();
+            keepHook();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (IOException e) {
             throw new LivesetException(LivesetException.Code.INVALID_CONFIG, trouble(e), e);
         }
