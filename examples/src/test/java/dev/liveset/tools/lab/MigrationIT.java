@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.liveset.daemon.control.Reply;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,18 @@ class MigrationIT extends OperatorStory {
         awaitAtHome("edited", "h2", "before");
         assertHas(pair.type("h2", "virsh dumpxml --inactive edited"), "meanwhile");
         stop("edited");
+    }
+
+    @Test
+    void shouldFollowAMigrationByHandThatUndefinesItsSource() throws Exception {
+        protect("manual");
+        pair.type("h1", "virsh migrate --live --p2p --tunnelled --undefinesource manual " + pair.machines.uri("h2"));
+
+        await("h2 is its home", () -> pair.machines.virsh("h2", "list --persistent").contains("manual"));
+        assertFalse(DaemonPair.within(
+                Duration.ofSeconds(7), () -> pair.machines.virsh("h1", "list --all").contains("manual")));
+        assertCountsOn("manual");
+        stop("manual");
     }
 
     /** Leaves a migration to h2 under way, with its source's QEMU suspended. */

@@ -91,7 +91,8 @@ final class RandomMigrations {
     }
 
     private void migrate(int round, Path images) throws Exception {
-        Job job = Job.values()[random.nextInt(Job.values().length - (hasLocks ? 0 : 1))];
+        Job drawn = Job.values()[random.nextInt(Job.values().length - (hasLocks ? 0 : 1))];
+        Job job = hasLocks && round == 0 ? Job.QEMU_IMG : drawn;
         // A job begins either before the migration does, or during it or just after it.
         boolean isEarly = random.nextInt(4) == 0;
         String moment = (isEarly
