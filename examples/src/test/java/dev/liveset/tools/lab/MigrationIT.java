@@ -58,9 +58,12 @@ class MigrationIT extends OperatorStory {
         protect("manual");
         pair.type("h1", "virsh migrate --live --p2p --tunnelled --undefinesource manual " + pair.machines.uri("h2"));
 
-        await("h2 is its home", () -> pair.machines.virsh("h2", "list --persistent").contains("manual"));
+        await(
+                "h2 is its home",
+                () -> pair.machines.virsh("h2", "list --persistent").contains("manual"));
         assertFalse(DaemonPair.within(
-                Duration.ofSeconds(7), () -> pair.machines.virsh("h1", "list --all").contains("manual")));
+                Duration.ofSeconds(7),
+                () -> pair.machines.virsh("h1", "list --all").contains("manual")));
         assertCountsOn("manual");
         stop("manual");
     }
