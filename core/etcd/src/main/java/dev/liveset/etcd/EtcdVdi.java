@@ -131,21 +131,13 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
                 into.putLong(start + done * BLOCK + i, 0);
             }
             for (EtcdAnswer found : answer.parts("kvs")) {
-                String key = new String(decoded(found.text("key")), StandardCharsets.UTF_8);
+                String key = new String(EtcdGateway.decoded(found.text("key")), StandardCharsets.UTF_8);
                 int index = (int) (Long.parseLong(key.substring(key.lastIndexOf('/') + 1), 16) - first);
-                byte[] value = decoded(found.text("value"));
+                byte[] value = EtcdGateway.decoded(found.text("value"));
                 into.put(start + (done + index) * BLOCK, value, 0, Math.min(value.length, BLOCK));
             }
         }
         into.position(into.limit());
-    }
-
-    static byte[] decoded(String base64) throws IOException {
-        try {
-            return Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("etcd's answer is damaged", e);
-        }
     }
 
     @Override

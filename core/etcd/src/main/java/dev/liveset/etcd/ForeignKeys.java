@@ -36,7 +36,8 @@ final class ForeignKeys {
             if (first.isEmpty()) {
                 return true;
             }
-            Matcher key = OURS.matcher(new String(EtcdVdi.decoded(first.get(0).text("key")), StandardCharsets.UTF_8));
+            Matcher key =
+                    OURS.matcher(new String(EtcdGateway.decoded(first.get(0).text("key")), StandardCharsets.UTF_8));
             if (!key.matches()) {
                 return false;
             }
