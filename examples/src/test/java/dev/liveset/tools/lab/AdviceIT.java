@@ -199,10 +199,10 @@ class AdviceIT extends OperatorStory {
                 xml -> xml.replaceFirst("<nvram.*", "")
                         .replace("</os>", "<nvram>" + disk("uefi") + ".vars</nvram></os>"));
         follow("h1", pair.attempt("h1", "liveset vm protect uefi"));
-        pair.type("h1", "liveset vm protect uefi shutdown-timeout=1s");
+        pair.type("h1", "liveset vm protect uefi");
         order("--wait vm start uefi h2");
         assertTrue(UefiVariables.areMarked(pair, "h2", "uefi"));
-        stop("uefi");
+        powerOff("uefi");
     }
 
     @Test

@@ -101,6 +101,11 @@ abstract class OperatorStory {
         order("--wait vm stop " + vm);
     }
 
+    /** Stops a guest that ignores the power button, as one that is still in its UEFI firmware does. */
+    void powerOff(String vm) {
+        order("--wait --force vm stop " + vm);
+    }
+
     /** Orders a start, and returns the reason for its failure as the other host has it. */
     String refusal(String vm) throws Exception {
         order("vm start " + vm + " h1");

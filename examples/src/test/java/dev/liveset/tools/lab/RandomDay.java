@@ -310,7 +310,7 @@ final class RandomDay {
         pair.machines.virsh(home, "define " + write(xml) + "; start --paused " + windows);
         UefiVariables.mark(pair, home, windows);
         pair.machines.virsh(home, "destroy " + windows);
-        String protect = "liveset vm protect " + windows + " shutdown-timeout=1s";
+        String protect = "liveset vm protect " + windows;
         story.add("as advised: " + new Advice(pair).follow(home, pair.attempt(home, protect)));
         story.add(pair.attempt(home, protect));
         if (!order(home, "--wait vm start " + windows + " " + other(home))) {
@@ -422,7 +422,7 @@ final class RandomDay {
     }
 
     private void stop(String vm) throws Exception {
-        await(vm + " has stopped", () -> order("h1", "--wait vm stop " + vm));
+        await(vm + " has stopped", () -> order("h1", "--wait --force vm stop " + vm));
     }
 
     private void remove(String vm) throws Exception {

@@ -138,7 +138,7 @@ class RecipesIT extends OperatorStory {
                     "umount /var/lib/libvirt/swtpm && for place in /var/log/swtpm /var/lib/swtpm-localca; do mkdir -p $place && mount -t tmpfs none $place; done");
         }
         install("h1", "linux", "debian11");
-        pair.type("h1", "liveset vm protect linux shutdown-timeout=1s");
+        pair.type("h1", "liveset vm protect linux");
         install("h1", "win11", "win11");
         install("h2", "second", "win11");
         List<String> steps = recipe("Protect a Windows 11 VM");
@@ -150,15 +150,14 @@ class RecipesIT extends OperatorStory {
 
         for (String vm : List.of("win11", "second")) {
             String other = vm.equals("win11") ? "h2" : "h1";
-            order("vm set " + vm + " shutdown-timeout=1s");
-            stop(vm);
+            powerOff(vm);
             order("--wait vm start " + vm + " " + other);
             assertTrue(UefiVariables.areMarked(pair, other, vm));
-            stop(vm);
+            powerOff(vm);
         }
         order("--wait vm start linux h1");
         order("--wait vm migrate linux h2");
-        stop("linux");
+        powerOff("linux");
         for (String host : LibvirtPair.NAMES) {
             assertEquals(
                     "1\n",

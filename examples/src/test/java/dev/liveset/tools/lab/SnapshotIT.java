@@ -20,7 +20,6 @@ class SnapshotIT extends OperatorStory {
         String moved = "moved-" + withDefinitions;
         for (String vm : new String[] {stays, halted, moved}) {
             protect(vm);
-            order("vm set " + vm + " shutdown-timeout=1s");
         }
         pair.type("h1", "cp statefile snapshot && rm -rf snapshot.domains && cp -a domains snapshot.domains");
         pair.type("h1", "liveset vm unprotect %1$s && virsh destroy %1$s".formatted(halted));

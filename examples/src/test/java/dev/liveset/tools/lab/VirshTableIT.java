@@ -545,7 +545,7 @@ class VirshTableIT {
     }
 
     @Test
-    void aRebootIsNoticedAndAForcedStopIsReported() throws Exception {
+    void aRebootIsNoticedAndOnlyAStopCutsThePower() throws Exception {
         VmStop order = new VmStop(id, PERMIT, VmStop.Reason.SHUTDOWN, null, Duration.ofMinutes(2));
         startProtected(disk());
         await(() -> pair.host(here).sinceBoot(id).isPresent());
@@ -558,11 +558,15 @@ class VirshTableIT {
         }
         virsh("suspend VM");
         awaitState(VmState.PAUSED);
+        assertFalse(pair.host(here).shutDown(order, Duration.ofMinutes(1)));
         virsh("resume VM");
         assertTrue(pair.host(here).shutDown(order, Duration.ofMinutes(1)));
 
         startThere();
         assertFalse(pair.host(here).shutDown(order, Duration.ZERO));
+        assertHas(virsh("domstate VM"), "running");
+        pair.host(here).stop(order);
+        assertHas(virsh("domstate VM"), "shut off");
     }
 
     /** Until the guest writes, its firmware is running, which ignores the power button. */

@@ -43,6 +43,7 @@ public final class Drain implements Procedure {
     private final int target;
     private final boolean forReboot;
     private boolean isAnyway;
+    private boolean isForced;
     private String warning = "";
     private Progress progress = Progress.OUTSIDE;
     /** Null until this host has been in the pool. */
@@ -86,9 +87,10 @@ public final class Drain implements Procedure {
         };
     }
 
-    /** Lets the maintenance go ahead even if the pool then misses a target. */
-    public void ignoreTargets() {
-        isAnyway = true;
+    /** Lets the maintenance go ahead even if the pool then misses a target, or a guest must lose its power. */
+    public void allow(boolean anyway, boolean force) {
+        isAnyway = anyway;
+        isForced = force;
     }
 
     /** Returns the warning with which the master has accepted the command, or an empty string. */
@@ -239,7 +241,7 @@ public final class Drain implements Procedure {
     private Step order(Situation now) {
         master = now.status().master();
         int host = index(now);
-        PoolCommand maintenance = isAnyway ? PoolCommand.maintenanceAnyway(host) : PoolCommand.maintenance(host);
+        PoolCommand maintenance = PoolCommand.maintenance(host, isAnyway, isForced);
         return new Step.Order(forReboot ? PoolCommand.leaveForReboot(host) : maintenance, PATIENCE_NANOS);
     }
 

@@ -106,13 +106,13 @@ public enum Verb {
               liveset host replace gamma 10.0.0.9:21694"""),
     HOST_MAINTENANCE(
             Needs.NOTHING,
-            "host maintenance [--anyway] [--dry-run] [--reach] [HOST]",
+            "host maintenance [--anyway] [--force] [--dry-run] [--reach] [HOST]",
             """
             Migrates a host's VMs to other hosts and takes it out of the pool until 'liveset host on'.
             Works from any host, even if the named host is down. The default is the local host.
             Refused if the pool would miss a target that you have set, unless --anyway is given.""",
             "host-evacuate " + Xe.ANY_HOST),
-    HOST_OFF(Needs.NOTHING, "host off [--evacuate] [--for-reboot] [--anyway] [--reach] [HOST]", """
+    HOST_OFF(Needs.NOTHING, "host off [--evacuate] [--for-reboot] [--anyway] [--force] [--reach] [HOST]", """
             Takes a host out of the pool until 'liveset host on', so that its machine can be switched off.
             The default is the local host. Refused while it runs VMs, unless --evacuate or --for-reboot is given."""),
     HOST_ON(Needs.NOTHING, "host on [--wait] [--reach] [HOST]", """

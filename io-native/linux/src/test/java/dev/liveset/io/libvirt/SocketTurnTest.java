@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.io.libvirt.files.DomainFile;
 import dev.liveset.io.libvirt.files.TimeMarks;
 import dev.liveset.recovery.VmBusyException;
 import java.nio.file.Files;
@@ -27,8 +26,10 @@ class SocketTurnTest {
     @TempDir
     Path definitions;
 
+    private volatile long nowNanos;
+
     private TimeMarks marks() {
-        return new DomainFile(definitions).marks();
+        return new TimeMarks(definitions.resolve(".marks"), () -> nowNanos);
     }
 
     private SocketTurn take(String memory, Duration patience) throws Exception {
@@ -55,9 +56,11 @@ class SocketTurnTest {
     void shouldTakeTheTurnOfAHostThatHasDied() throws Exception {
         assertTrue(marks().beginMigration(SOCKET, UUID.randomUUID()));
         Path mark = files().get(0);
-        assertThrows(VmBusyException.class, () -> take(SOCKET, SHORT));
+        UUID own = UUID.randomUUID();
+        assertFalse(marks().beginMigration(SOCKET, own));
+        marks().endMigration(SOCKET, own);
 
-        Files.setLastModifiedTime(mark, FileTime.from(Instant.now().minus(LONG)));
+        nowNanos = LONG.toNanos();
         take(SOCKET, LONG).close();
         assertFalse(Files.exists(mark));
     }
@@ -67,7 +70,9 @@ class SocketTurnTest {
         UUID migration = UUID.randomUUID();
         assertTrue(marks().beginMigration(SOCKET, migration));
         Files.setLastModifiedTime(files().get(0), FileTime.from(Instant.now().minus(LONG)));
+        assertThrows(VmBusyException.class, () -> take(SOCKET, SHORT));
 
+        nowNanos = LONG.toNanos();
         marks().renewMigration(SOCKET, migration);
 
         assertThrows(VmBusyException.class, () -> take(SOCKET, SHORT));

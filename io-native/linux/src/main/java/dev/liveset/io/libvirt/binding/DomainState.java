@@ -20,6 +20,7 @@ public record DomainState(int state, int reason, long memoryMib) {
     private static final int SUSPENDED_BY_GUEST = 7;
 
     private static final int FOR_MIGRATION = 2;
+    private static final int AFTER_SAVE = 5;
     private static final int AFTER_DISK_ERROR = 5;
     private static final int AFTER_CRASH = 10;
     private static final int STARTING_UP = 11;
@@ -72,6 +73,10 @@ public record DomainState(int state, int reason, long memoryMib) {
     /** Whether the domain has a process, in whatever state. */
     public boolean isActive() {
         return state != SHUTOFF;
+    }
+
+    boolean wasSaved() {
+        return state == SHUTOFF && reason == AFTER_SAVE;
     }
 
     public boolean isRunning() {

@@ -60,6 +60,15 @@ public final class LocalDomain {
         }));
     }
 
+    /** Whether the domain has stopped because its memory was saved, to any file. */
+    public boolean wasSaved() throws LibvirtException, InterruptedException {
+        return libvirtd.ask(connection -> Domains.on(connection, vm, domain -> {
+                    DomainState state = Domains.state(connection, domain);
+                    return state != null && state.wasSaved();
+                }))
+                .orElse(false);
+    }
+
     private static String definition(long domain) throws LibvirtException {
         return Libvirt.text(Libvirt.virDomainGetXMLDesc(domain, Libvirt.XML_SECURE | Libvirt.XML_INACTIVE), UNREADABLE)
                 .strip();

@@ -107,8 +107,7 @@ public final class PlainDomains {
     static Optional<String> conflict(LibvirtHost host, VmId vm, DiskChains own, Set<VmId> poolVms)
             throws IOException, InterruptedException {
         Set<String> ignored = poolVms.stream().map(VmId::toString).collect(Collectors.toSet());
-        for (Map.Entry<String, String> list :
-                host.files.marks().plainDomains(vm).entrySet()) {
+        for (Map.Entry<String, String> list : host.files.marks().plainDomains().entrySet()) {
             List<String> unreachable = list.getKey().equals(HomeRecord.digest(host.id())) ? List.of() : own.allLocal();
             for (String domain : list.getValue().split("\n\n", -1)) {
                 String[] parts = domain.split("\n(name\t)?", 3);

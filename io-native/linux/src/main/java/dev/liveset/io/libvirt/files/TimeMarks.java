@@ -11,10 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Files that note a moment by the shared storage's clock. They have a directory of their own, because each change
+ * Files that note a moment. Some shares, such as CephFS, take a file's time from its writer, so a mark expires when it
+ * has stayed the same for long enough by the reader's own clock. The marks have a directory of their own, because each change
  * of a directory makes NFS clients look all its files up again.
  */
 public final class TimeMarks {
@@ -35,18 +39,42 @@ public final class TimeMarks {
     private static final String STARTING = ".starting";
     private static final String LOOKING = ".looking";
     private static final String MIRRORED = ".mirrored";
+    private static final String SAVED = ".saved-to-file";
     private static final String HANDED_OVER = ".handed-over";
     private static final Map<String, String> FIRMWARE =
             Map.of(FirmwareState.TPM, ".tpm", FirmwareState.VARIABLES, ".variables");
 
+    /** The time that a mark had, and since when this process has seen that. */
+    private record Sighting(long modifiedMillis, long sinceNanos) {}
+
+    private static final Map<File, Sighting> SIGHTINGS = new ConcurrentHashMap<>();
+
     private final Path directory;
+    private final LongSupplier nanoTime;
 
     TimeMarks(Path directory) {
+        this(directory, System::nanoTime);
+    }
+
+    public TimeMarks(Path directory, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.directory = directory;
     }
 
     private Path path(VmId vm, String ending) {
         return directory.resolve(vm + ending);
+    }
+
+    /** Whether the mark exists, and may have been written within the given time. */
+    private boolean isRecent(File mark, long millis) {
+        Sighting now = new Sighting(mark.lastModified(), nanoTime.getAsLong());
+        if (now.modifiedMillis == 0) {
+            return false;
+        } else if (!SIGHTINGS.containsKey(mark)) {
+            SIGHTINGS.keySet().removeIf(other -> other.getParent().equals(mark.getParent()) && !other.exists());
+        }
+        Sighting first = SIGHTINGS.merge(mark, now, (old, any) -> old.modifiedMillis == now.modifiedMillis ? old : now);
+        return now.sinceNanos - first.sinceNanos < TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     private boolean set(VmId vm, String ending) {
@@ -73,11 +101,10 @@ public final class TimeMarks {
         path(vm, STARTING).toFile().delete();
     }
 
-    /** Whether some host is starting the other VM, while this one is starting {@code own}. */
-    public boolean isStarting(VmId other, VmId own) {
+    /** Whether some host is starting the VM. */
+    public boolean isStarting(VmId vm) {
         DomainFile.refresh(directory);
-        long begun = path(other, STARTING).toFile().lastModified();
-        return begun > 0 && path(own, STARTING).toFile().lastModified() - begun < START_MILLIS;
+        return isRecent(path(vm, STARTING).toFile(), START_MILLIS);
     }
 
     private Path path(String socket, UUID migration) {
@@ -89,7 +116,7 @@ public final class TimeMarks {
         Path own = path(socket, migration);
         FileModes.directory(directory);
         FileModes.directory(own.getParent());
-        long now = Files.getLastModifiedTime(PrivateFiles.write(own, "")).toMillis();
+        PrivateFiles.write(own, "");
         String start = HomeRecord.digest(socket);
         File[] marks = own.getParent().toFile().listFiles((parent, name) -> name.startsWith(start));
         if (marks == null) {
@@ -98,7 +125,7 @@ public final class TimeMarks {
         for (File other : marks) {
             if (!other.equals(own.toFile())) {
                 DomainFile.refresh(other.toPath());
-                if (now - other.lastModified() < MIGRATION_MILLIS) {
+                if (isRecent(other, MIGRATION_MILLIS)) {
                     return false;
                 }
                 other.delete();
@@ -131,17 +158,15 @@ public final class TimeMarks {
         }
     }
 
-    /** Returns the recent lists by host, while this one is starting {@code own}. */
-    public Map<String, String> plainDomains(VmId own) {
+    /** Returns the recent lists by host. */
+    public Map<String, String> plainDomains() {
         DomainFile.refresh(directory);
-        long begun = path(own, STARTING).toFile().lastModified();
-        long now = begun > 0 ? begun : System.currentTimeMillis();
         File[] files = directory.resolve(PLAIN).toFile().listFiles((parent, name) -> !name.contains("."));
         Map<String, String> lists = new HashMap<>();
         for (File file : files == null ? new File[0] : files) {
             try {
                 String text = Files.readString(file.toPath()); // First, because it makes NFS fetch the file's time.
-                if (now - file.lastModified() < PLAIN_MILLIS) {
+                if (isRecent(file, PLAIN_MILLIS)) {
                     lists.put(file.getName(), text);
                 }
             } catch (IOException e) {
@@ -170,6 +195,21 @@ public final class TimeMarks {
     public boolean takeHandover(VmId vm) {
         DomainFile.refresh(directory);
         return path(vm, HANDED_OVER).toFile().delete();
+    }
+
+    /** Notes that {@code virsh save} has ended this run. Only the operator knows the file that has the memory. */
+    public void noteSaved(VmId vm, String run) throws IOException {
+        PrivateFiles.write(path(vm, SAVED), run);
+    }
+
+    public void forgetSaved(VmId vm) throws IOException {
+        Files.deleteIfExists(path(vm, SAVED));
+    }
+
+    boolean isSaved(VmId vm, String run) throws IOException {
+        DomainFile.refresh(directory);
+        return Files.exists(path(vm, SAVED))
+                && Files.readString(path(vm, SAVED)).equals(run);
     }
 
     public boolean hasLook(VmId vm) {
@@ -219,7 +259,7 @@ public final class TimeMarks {
     }
 
     void remove(VmId vm) {
-        Stream.concat(Stream.of(STARTING, LOOKING, MIRRORED, HANDED_OVER), FIRMWARE.values().stream())
+        Stream.concat(Stream.of(STARTING, LOOKING, MIRRORED, HANDED_OVER, SAVED), FIRMWARE.values().stream())
                 .forEach(ending -> path(vm, ending).toFile().delete());
     }
 }
