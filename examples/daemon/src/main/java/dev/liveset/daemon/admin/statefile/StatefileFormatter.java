@@ -26,14 +26,13 @@ import java.time.Duration;
 public final class StatefileFormatter {
     private StatefileFormatter() {}
 
-    /** Formats the statefile of a new pool, with a key beside it. */
+    /** Formats the statefile of a lab's pool, which has a key only if the statefile is a file. */
     public static void format(PoolFile file) throws IOException {
-        format(
-                StatefileDisk.locate(file.statefile()),
-                file.pool(),
-                file.maxVms(),
-                vdi -> StatefileFormat.formatNew(
-                        vdi, file.pool(), file.maxVms(), KeyFiles.create(file.statefile()), false, false));
+        Path disk = StatefileDisk.locate(file.statefile());
+        format(disk, file.pool(), file.maxVms(), vdi -> {
+            PoolKeys keys = StatefileDisk.isFile(disk) ? KeyFiles.create(disk) : PoolKeys.none();
+            StatefileFormat.formatNew(vdi, file.pool(), file.maxVms(), keys, false, false);
+        });
     }
 
     /** Extends the statefile to the required size and formats it. */
