@@ -49,6 +49,7 @@ class RelayedClientTest {
     private final Set<Request> open = ConcurrentHashMap.newKeySet();
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final AtomicInteger largestReplyBytes = new AtomicInteger();
+    private final AtomicInteger waitsToLose = new AtomicInteger();
     private final List<JournalEvent> heard = new CopyOnWriteArrayList<>();
     private final List<JournalEvent> followed = new CopyOnWriteArrayList<>();
     private volatile int mostBytes = Integer.MAX_VALUE;
@@ -61,6 +62,9 @@ class RelayedClientTest {
     }
 
     private String exchange(String host, String text) throws Exception {
+        if (text.contains("vm done") && waitsToLose.getAndDecrement() > 0) {
+            throw new IOException("Connection reset");
+        }
         Request request = new Request(host, text, new CompletableFuture<>());
         unsent.add(request);
         try {
@@ -216,6 +220,19 @@ class RelayedClientTest {
         direct.endMaintenance(away).join().orThrow();
 
         await(back).orThrow();
+    }
+
+    @Test
+    void shouldRepeatALostWaitAndSayWhyWhenItGivesUp() {
+        UUID vm = pool.startVm("db", "h3");
+
+        waitsToLose.set(2);
+        assertEquals(CommandResult.OK, await(client.operations().stop(vm).done()));
+
+        waitsToLose.set(Integer.MAX_VALUE);
+        CommandResult result = await(client.operations().start(vm).done());
+        assertEquals(CommandResult.Status.UNKNOWN, result.status());
+        assertTrue(result.sentence().contains("Connection reset"), result.sentence());
     }
 
     @Test
