@@ -96,12 +96,15 @@ class ArchitectureTest {
             Map.entry("recovery", Set.of("", "failover")),
             Map.entry("recovery.settings", Set.of("", "recovery")),
             Map.entry("recovery.moves", Set.of("", "failover", "recovery")),
-            Map.entry("recovery.drain", Set.of("", "failover", "failover.targets", "recovery", "recovery.settings")),
+            Map.entry(
+                    "recovery.drain",
+                    Set.of("", "failover", "failover.targets", "recovery", "recovery.settings", "recovery.moves")),
             Map.entry("recovery.runs", Set.of("", "recovery")),
             Map.entry("recovery.support", Set.of("recovery")),
             Map.entry("recovery.regions", Set.of("", "recovery", "recovery.support", "recovery.moves")),
             Map.entry(
-                    "recovery.local", Set.of("", "recovery.runs", "recovery", "recovery.support", "recovery.regions")),
+                    "recovery.local",
+                    Set.of("", "recovery.runs", "recovery", "recovery.support", "recovery.regions", "recovery.moves")),
             Map.entry(
                     "recovery.master",
                     Set.of(
