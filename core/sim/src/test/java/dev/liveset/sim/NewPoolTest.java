@@ -94,21 +94,29 @@ class NewPoolTest extends PoolFixture {
         done(operations().awaitMaintenance(host("h2")));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"restart", "none"})
-    void shouldAwaitTheVmsOfAHostThatDiesWhileItIsEmptied(String protection) {
+    @Test
+    void shouldAwaitTheVmsOfAHostThatDiesWhileItIsEmptied() {
         begin(3);
-        start("db", 4, "h3", "protection=" + protection);
+        start("db", 4, "h3");
         done(operations().beginMaintenance(host("h3")));
         pool.play("power-off h3");
-        pass(protection.equals("none") ? 120 : 0);
 
         CommandResult result = pool.await(operations().awaitMaintenance(host("h3")));
 
         assertEquals(at("db").isEmpty(), result.status() != Status.DONE, result.sentence());
-        if (protection.equals("none")) {
-            assertTrue(result.sentence().contains("db"), result.sentence());
-        }
+    }
+
+    @Test
+    void shouldNotEndAMaintenanceWhileALostVmIsDown() {
+        begin(3);
+        start("db", 4, "h3", "protection=none");
+        pool.play("power-off h3");
+        pass(120);
+        done(operations().beginMaintenance(host("h3")));
+
+        CommandResult result = pool.await(operations().awaitMaintenance(host("h3")));
+
+        assertTrue(result.sentence().contains("lost on h3, and are still down: db"), result.toString());
         done(operations().start(vms.get("db")).done());
         done(operations().awaitMaintenance(host("h3")));
     }

@@ -98,10 +98,9 @@ class TroubleshootingIT extends CreatedPoolTest {
         assertEquals(0, tool.run("format", "--pool", config("alpha")), tool.err::toString);
         start("alpha");
         addBeta(run(0, "alpha", "pool", "token"));
+        assertSays("pool ha=no", run(0, "beta", "vm", "export"));
         run(0, "beta", "vm", "import", list.toString());
 
-        // A pool from 'format' has no default target, so the import has set one.
-        export = export.stripTrailing() + "\n# An operator has set the target.\n";
         assertThePoolIsBack();
     }
 

@@ -79,6 +79,7 @@ class PagesTest extends ShippedPool {
     @Test
     void shouldPageForAShortfallThatWouldOutlastTheMaintenance() {
         begin(3);
+        allowOvercommit();
         maintain("h3");
         start("a", 40, "h1", "hosts=h1,h2");
         pass(20);
@@ -92,6 +93,7 @@ class PagesTest extends ShippedPool {
     @Test
     void shouldPageForAShortfallThatARunningMigrationDoesNotCause() {
         begin(2);
+        allowOvercommit();
         start("small", 1, "h1");
         start("a", 40, "h1");
         pool.play("migration-time 120000");

@@ -79,6 +79,7 @@ class ReasonsTest extends ShippedPool {
     @Test
     void shouldReplaceTheAlertOfAVmWhoseReasonChangesWithoutCallingItResolved() {
         begin(2);
+        allowOvercommit();
         start("db", 40, "h2");
         start("other", 40, "h1");
         pool.play("power-off h2");
@@ -135,6 +136,7 @@ class ReasonsTest extends ShippedPool {
     @Test
     void shouldNotAdviseBringingHostsBackWhileAllAreOnline() {
         begin(2);
+        allowOvercommit();
         start("a", 40, "h1");
         start("b", 40, "h2");
         pass(5);

@@ -54,6 +54,11 @@ abstract class ShippedPool {
         done(operations().start(vm, id(host)).done());
     }
 
+    /** For a test that needs more VMs than the pool can protect. */
+    void allowOvercommit() {
+        done(operations().admissionControl(false));
+    }
+
     PoolOperations operations() {
         return pool.member("h1").operations();
     }
