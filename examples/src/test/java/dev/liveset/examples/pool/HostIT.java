@@ -132,6 +132,7 @@ class HostIT {
         }
         try {
             pool.write("statefile", "etcd:" + endpoint + " prefix=/lab");
+            Files.writeString(pool.file, Files.readString(pool.file) + "policy = xenserver\n");
             formatWhenThere();
             try (ToolProcess host = ToolProcess.start(pool.host())) {
                 awaitMaster(host);
