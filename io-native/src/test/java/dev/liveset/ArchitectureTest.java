@@ -70,7 +70,7 @@ class ArchitectureTest {
 
     /** Released values that cannot move, and that the packages below their own may use. */
     private static final Set<String> USED_FROM_BELOW =
-            Set.of(BASE + ".codec.PacketStatus", BASE + ".io.libvirt.StartProblem");
+            Set.of(BASE + ".codec.PacketStatus", BASE + ".io.libvirt.StartProblem", BASE + ".io.libvirt.Objection");
 
     /** What the simulated machines consist of besides their own parts: all of a host. */
     private static final Set<String> A_HOST = and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime");
@@ -233,6 +233,7 @@ class ArchitectureTest {
                     and(
                             LIBVIRT_BASE,
                             "member",
+                            "runtime",
                             "io.libvirt.binding",
                             "io.libvirt.files",
                             "io.libvirt.home",
