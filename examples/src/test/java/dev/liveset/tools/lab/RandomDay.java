@@ -154,10 +154,13 @@ final class RandomDay {
         awaitCounting();
         stop(name);
         String told = String.join(" ", story);
+        // The administrator's abort may meet a VM that is migrating back.
+        boolean hasAborted = story.stream().anyMatch(line -> line.matches("h\\d: virsh domjobabort .*"));
         // libvirtd stops the server of an aborted backup twice, and logs each connection of a killed daemon.
         pair.libvirtLog
                 .unexpected(error -> told.contains(error.split(" : ", 2)[1].strip())
                         || error.contains("nbd-server-stop")
+                        || hasAborted && error.matches(".*(canceled by client|migration successfully aborted)")
                         || error.contains("End of file") && told.contains("the daemon stops"))
                 .forEach(error -> losses.add("libvirtd has logged " + error));
         if (!harm().isEmpty() || !corruptImages(pair).isEmpty()) {
