@@ -15,12 +15,12 @@ import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmDefinition;
+import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
-import dev.liveset.recovery.moves.Moves;
 import dev.liveset.runtime.Monitoring;
 import dev.liveset.runtime.PoolOrders;
 import java.io.IOException;
@@ -210,15 +210,11 @@ class VmCareTest {
 
     @Test
     void aMigrationGetsTimeForItsMemoryOrElseTheVmsOwnTimeout() {
-        VmRecord small = VmRecord.agile(db, "db", 64 * 1024, VmRecord.Protection.RESTART);
-        VmRecord large = VmRecord.agile(db, "db", 129 * 1024, VmRecord.Protection.RESTART);
         Duration usual = Duration.ofMinutes(30);
 
-        assertEquals(usual, Moves.timeLimit(usual, small));
-        assertEquals(Duration.ofMinutes(90), Moves.timeLimit(usual, large));
-        assertEquals(
-                Duration.ofMinutes(200),
-                Moves.timeLimit(usual, large.withAttributes(new Attributes("migration-timeout=180min"))));
+        assertEquals(usual, VmMove.timeLimit(usual, 64 * 1024, Optional.empty()));
+        assertEquals(Duration.ofMinutes(90), VmMove.timeLimit(usual, 129 * 1024, Optional.empty()));
+        assertEquals(Duration.ofMinutes(200), VmMove.timeLimit(usual, 129 * 1024, Optional.of(Duration.ofHours(3))));
     }
 
     @Test

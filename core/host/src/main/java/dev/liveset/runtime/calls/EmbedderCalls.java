@@ -16,7 +16,6 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
-import dev.liveset.recovery.moves.Moves;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -157,7 +156,12 @@ public final class EmbedderCalls {
             shutDown(nowNanos, order, next, settings);
             return;
         }
-        Duration within = order.moved() == null ? deadlines.stop() : Moves.timeLimit(deadlines.move(), order.moved());
+        Duration within = order.moved() == null
+                ? deadlines.stop()
+                : VmMove.timeLimit(
+                        deadlines.move(),
+                        order.moved().memoryMib(),
+                        order.moved().attributes().time(Attribute.MIGRATION_TIMEOUT));
         Body body = order.moved() == null
                 ? end -> hypervisor.stop(new VmStop(order.vm(), order.permit(), order.reason(), next, within), end)
                 : end -> hypervisor.move(new VmMove(order.moved(), order.permit(), next, within), end);

@@ -6,8 +6,6 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -23,25 +21,7 @@ public final class Moves {
 
     private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 
-    /** The usual time for a migration is meant for this much memory. */
-    private static final long USUAL_MIB = 64 * 1024;
-
     private Moves() {}
-
-    /**
-     * Returns how long to wait for a migration. A hypervisor keeps the last tenth of that time for aborting it.
-     *
-     * @param timeout the VM's {@link Attribute#MIGRATION_TIMEOUT}
-     */
-    public static Duration timeLimit(Duration usual, long memoryMib, Optional<Duration> timeout) {
-        return timeout.map(time -> time.multipliedBy(10).dividedBy(9))
-                .orElse(usual.multipliedBy(Math.max(1, (memoryMib + USUAL_MIB - 1) / USUAL_MIB)));
-    }
-
-    /** Like {@link #timeLimit(Duration, long, Optional)}, for the VM's memory and setting. */
-    public static Duration timeLimit(Duration usual, VmRecord vm) {
-        return timeLimit(usual, vm.memoryMib(), vm.attributes().time(Attribute.MIGRATION_TIMEOUT));
-    }
 
     /** Returns the text of a note that names a host for as long as the permit is in the record. */
     public static String note(int host, Permit permit) {

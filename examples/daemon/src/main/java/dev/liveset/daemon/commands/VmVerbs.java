@@ -24,7 +24,7 @@ import dev.liveset.member.VmView;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.VmMove;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -249,7 +249,7 @@ public final class VmVerbs {
     /** The migration may first have to wait for its turn. */
     private static Duration moveLimit(VmView vm) {
         String timeout = vm.spec().attributes().get(Attribute.MIGRATION_TIMEOUT);
-        return MOVE_LIMIT.plus(Moves.timeLimit(
+        return MOVE_LIMIT.plus(VmMove.timeLimit(
                 MOVE_LIMIT, vm.memoryMib(), Optional.ofNullable(timeout).map(Amounts::time)));
     }
 
