@@ -1,12 +1,16 @@
 package dev.liveset.sim.years;
 
+import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.VmView;
 import dev.liveset.sim.years.Moment.Absence;
 import dev.liveset.sim.years.Moment.Fact;
 import dev.liveset.sim.years.Moment.Harm;
 import dev.liveset.sim.years.Moment.Wish;
+import java.util.Optional;
 
-/** For each type of event, what must have held in the simulated world if the journal has it. */
+/** For each type of event, what must have held in the simulated world if the journal has it, and in a view after it. */
 final class Events {
     private Events() {}
 
@@ -43,6 +47,51 @@ final class Events {
             // A host that was away for long says so, but the year listens on all hosts.
             case GAP -> true;
             case OTHER -> false;
+        };
+    }
+
+    /** Whether a view that was taken at the event shows it. */
+    static boolean isShown(JournalEvent event, PoolView view) {
+        Optional<VmView> vm = event.vm().flatMap(view::vm);
+        Optional<HostView> host = event.host().flatMap(view::host);
+        return switch (event.type()) {
+            case VM_ADDED -> vm.isPresent();
+            case VM_REMOVED -> vm.isEmpty();
+            case VM_STARTED, VM_MIGRATED, VM_RESTARTED -> vm.filter(one -> isUpOn(one, event)).isPresent();
+            case VM_LOST, VM_DOWN -> vm.filter(one -> isUpOn(one, event)).isEmpty();
+            case VM_STOPPED -> vm.filter(one -> one.state() != VmView.State.STOPPED).isEmpty();
+            case HOST_ADDED -> host.isPresent();
+            case HOST_REMOVED -> host.isEmpty();
+            case HOST_JOINED -> host.filter(HostView::isLive).isPresent();
+            case HOST_FAILED, HOST_LEFT, HOST_MAINTENANCE -> host.filter(HostView::isLive).isEmpty();
+            case MASTER_CHANGED -> host.filter(HostView::isMaster).isPresent();
+            default -> true;
+        };
+    }
+
+    /** The pool may have ordered the VM's next move, which the simulated world does not show yet. */
+    private static boolean isUpOn(VmView vm, JournalEvent event) {
+        return vm.host().map(HostView::id).equals(event.host())
+                && (vm.state() == VmView.State.RUNNING
+                        || vm.state() == VmView.State.PAUSED
+                        || vm.state() == VmView.State.MIGRATING);
+    }
+
+    /** Whether something has happened since the event that a view may show instead. */
+    static boolean isOvertaken(JournalEvent event, Past since) {
+        return switch (event.type()) {
+            case VM_ADDED -> since.vm(event.vm(), vm -> vm.wish() == Wish.REMOVE);
+            case VM_STARTED, VM_MIGRATED, VM_RESTARTED ->
+                since.vm(event.vm(), vm -> vm.wish() != Wish.RUN || !vm.host().equals(event.hostName()))
+                        || since.host(event.host(), host -> host.defect() != Moment.Defect.NONE);
+            case VM_LOST, VM_DOWN -> since.vm(event.vm(), Moment.Vm::runs);
+            case VM_STOPPED -> since.vm(event.vm(), vm -> vm.wish() == Wish.RUN || vm.wish() == Wish.RESTART);
+            case HOST_ADDED -> since.host(event.host(), host -> host.absence() == Absence.REMOVED);
+            case HOST_JOINED -> since.host(event.host(), host -> !host.isOnline());
+            case HOST_FAILED, HOST_LEFT, HOST_MAINTENANCE ->
+                since.host(event.host(), host -> host.isArmed() || host.isOnline());
+            case MASTER_CHANGED -> since.host(event.host(), host -> !host.isMaster());
+            default -> false;
         };
     }
 

@@ -76,7 +76,11 @@ final class Judge {
         }
     }
 
-    void onEvent(JournalEvent event) {
+    /** Takes an event from one host's listener. */
+    void onEvent(TestHost host, JournalEvent event) {
+        if (host.isRunning() && !(event instanceof JournalEvent.CommandEvent)) {
+            var unused = host.member().view().thenAccept(view -> compare(event, view));
+        }
         if (!heard.add(event.id())) {
             return;
         }
@@ -102,6 +106,20 @@ final class Judge {
         }
         if (event instanceof JournalEvent.HostEvent ofHost) {
             judgeCause(ofHost.cause(), event.host(), past, event.message());
+        }
+    }
+
+    private void compare(JournalEvent event, PoolView view) {
+        // A failure is dated back to when its host still ran.
+        Instant from = event.type() == JournalEvent.Type.HOST_FAILED ? view.time() : event.time();
+        if (!view.isStale() && !Events.isShown(event, view)) {
+            require(
+                    Events.isOvertaken(event, site.between(from.isAfter(view.time()) ? view.time() : from, view.time())),
+                    Kind.FALSE_EVENT,
+                    event.type() + " by the view",
+                    "at " + view.time() + " " + kit.host(view.observer()).name() + " got " + event + ", and shows "
+                            + event.vm().flatMap(view::vm).map(Object::toString)
+                                    .or(() -> event.host().flatMap(view::host).map(Object::toString)).orElse("nothing"));
         }
     }
 

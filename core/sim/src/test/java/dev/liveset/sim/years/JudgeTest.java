@@ -33,7 +33,7 @@ class JudgeTest {
 
     private void start() {
         kit.eachHost((host, member) -> member.vms(new SiteHypervisor(host.hypervisor(), site, Set.of()), 65_536)
-                        .journalListener(judge::onEvent))
+                        .journalListener(event -> judge.onEvent(host, event)))
                 .start();
         operator.add(DB);
         operator.pass(5);

@@ -167,7 +167,7 @@ final class Year {
                                 new SiteHypervisor(host.hypervisor(), site, faults.locked()), Moment.HOST_GIB * 1024L)
                         .customize(agent -> agent.listener(this::onEvent))
                         .journalListener(event -> {
-                            judge.onEvent(event);
+                            judge.onEvent(host, event);
                             balance.onEvent(event);
                         }))
                 .every(Duration.ofSeconds(3), this::look)
