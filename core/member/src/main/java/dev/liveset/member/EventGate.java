@@ -15,7 +15,7 @@ import java.util.List;
  * <ul>
  *   <li>Another host has a copy. If this host died with the only one, the master would record the change again.
  *   <li>This host's view shows it, or what the journal has about the same VM or host since. A host reports a start or stop
- *       only once its manifest has it, so only a migration needs a read of the manifests.
+ *       only once its manifest has it, so only a migration or crash needs a read of the manifests.
  * </ul>
  *
  * <p>Thread-safe, without a clock or I/O.
@@ -102,6 +102,7 @@ final class EventGate {
             case MASTER_CHANGED -> until(picture.status().master() == host);
             case VM_MIGRATED ->
                 isIn ? waitForArrival(VmId.of(entry.id(Field.VM).orElseThrow()), host, picture) : Wait.NONE;
+            case VM_DOWN -> waitForEnd(VmId.of(entry.id(Field.VM).orElseThrow()), host, picture);
             default -> Wait.NONE;
         };
     }
@@ -120,6 +121,17 @@ final class EventGate {
         return vm.state() == PoolPicture.VmState.RUNS && vm.claim().permit().equals(record.assignment())
                 ? Wait.NONE
                 : Wait.FOR_MANIFESTS;
+    }
+
+    /** The table does not foretell a crash, so a view learns of it only when the host's section announces the manifest. */
+    private static Wait waitForEnd(VmId id, int host, PoolPicture picture) {
+        VmRecord record = picture.table().find(id);
+        if (record == null) {
+            return Wait.NONE;
+        }
+        PoolPicture.Vm vm = picture.vm(record);
+        boolean seemsToRun = vm.state() == PoolPicture.VmState.RUNS && vm.host() == host;
+        return !picture.hasDisk() || seemsToRun ? Wait.FOR_MANIFESTS : Wait.NONE;
     }
 
     private static Wait until(boolean isShown) {
