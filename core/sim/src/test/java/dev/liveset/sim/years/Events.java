@@ -57,13 +57,16 @@ final class Events {
         return switch (event.type()) {
             case VM_ADDED -> vm.isPresent();
             case VM_REMOVED -> vm.isEmpty();
-            case VM_STARTED, VM_MIGRATED, VM_RESTARTED -> vm.filter(one -> isUpOn(one, event)).isPresent();
+            case VM_STARTED, VM_MIGRATED, VM_RESTARTED ->
+                vm.filter(one -> isUpOn(one, event)).isPresent();
             case VM_LOST, VM_DOWN -> vm.filter(one -> isUpOn(one, event)).isEmpty();
-            case VM_STOPPED -> vm.filter(one -> one.state() != VmView.State.STOPPED).isEmpty();
+            case VM_STOPPED ->
+                vm.filter(one -> one.state() != VmView.State.STOPPED).isEmpty();
             case HOST_ADDED -> host.isPresent();
             case HOST_REMOVED -> host.isEmpty();
             case HOST_JOINED -> host.filter(HostView::isLive).isPresent();
-            case HOST_FAILED, HOST_LEFT, HOST_MAINTENANCE -> host.filter(HostView::isLive).isEmpty();
+            case HOST_FAILED, HOST_LEFT, HOST_MAINTENANCE ->
+                host.filter(HostView::isLive).isEmpty();
             case MASTER_CHANGED -> host.filter(HostView::isMaster).isPresent();
             default -> true;
         };

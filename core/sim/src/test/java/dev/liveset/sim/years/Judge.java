@@ -114,12 +114,16 @@ final class Judge {
         Instant from = event.type() == JournalEvent.Type.HOST_FAILED ? view.time() : event.time();
         if (!view.isStale() && !Events.isShown(event, view)) {
             require(
-                    Events.isOvertaken(event, site.between(from.isAfter(view.time()) ? view.time() : from, view.time())),
+                    Events.isOvertaken(
+                            event, site.between(from.isAfter(view.time()) ? view.time() : from, view.time())),
                     Kind.FALSE_EVENT,
                     event.type() + " by the view",
                     "at " + view.time() + " " + kit.host(view.observer()).name() + " got " + event + ", and shows "
-                            + event.vm().flatMap(view::vm).map(Object::toString)
-                                    .or(() -> event.host().flatMap(view::host).map(Object::toString)).orElse("nothing"));
+                            + event.vm()
+                                    .flatMap(view::vm)
+                                    .map(Object::toString)
+                                    .or(() -> event.host().flatMap(view::host).map(Object::toString))
+                                    .orElse("nothing"));
         }
     }
 
