@@ -93,7 +93,7 @@ class PatchNightIT extends OperatorStory {
     /** Returns a file among the TPM's state. */
     private Path placeTheVms() throws Exception {
         protect("pinned");
-        order("vm set pinned hosts=h1 maintenance=stop shutdown-timeout=1s");
+        order("vm set pinned hosts=h1 maintenance=stop");
         for (String vm : List.of("db", "paused")) {
             define("h2", vm, "");
             pair.type("h2", "liveset vm protect " + vm + " maintenance=restart");
@@ -103,7 +103,7 @@ class PatchNightIT extends OperatorStory {
         Path key = Files.createFile(Files.createDirectories(pair.tpms()
                         .resolve(pair.type("h3", "virsh domuuid sealed").strip() + "/tpm2"))
                 .resolve("key"));
-        pair.type("h3", "liveset vm protect sealed shutdown-timeout=1s");
+        pair.type("h3", "liveset vm protect sealed");
         start("sealed", "h3");
         Files.writeString(
                 directory.resolve("backup.xml"),
