@@ -59,6 +59,12 @@ public final class RollingUpdate {
         return this;
     }
 
+    /** <b>Cuts the power</b> of a guest that must stop, and does not shut down in time. A paused one still blocks the plan. */
+    public RollingUpdate force() {
+        options.force = true;
+        return this;
+    }
+
     /** Reboots no host. */
     public RollingUpdate withoutReboot() {
         options.reboots = false;

@@ -9,6 +9,7 @@ final class UpdateOptions {
     List<UUID> hosts = List.of();
     String name = "";
     boolean anyway;
+    boolean force;
     boolean reboots = true;
     boolean stopsOtherGuests;
     Consumer<UpdatePlan> onPlan = plan -> {};

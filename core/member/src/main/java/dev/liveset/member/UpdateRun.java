@@ -49,6 +49,7 @@ final class UpdateRun {
     private Stage stage;
 
     private boolean isOut;
+    private boolean hasTouchedAny;
 
     /** See {@link UpdateNote#incarnation}. */
     private long lastIncarnation;
@@ -191,10 +192,9 @@ final class UpdateRun {
             enter(Stage.EMPTYING);
             if (!view.isStale()) {
                 isOut = true;
-                CommandResult begun = calls.command(() -> options.anyway
-                        ? calls.pool.operations().beginMaintenanceAnyway(host.id())
-                        : calls.pool.operations().beginMaintenance(host.id()));
+                CommandResult begun = calls.command(this::beginMaintenance);
                 isOut = wasOut || begun.status() != CommandResult.Status.REFUSED;
+                hasTouchedAny |= isOut;
                 warn(begun.orThrow().sentence());
                 await(() -> calls.pool.operations().awaitMaintenance(host.id()), HostView.State.ENTERING_MAINTENANCE);
                 check();
@@ -207,6 +207,14 @@ final class UpdateRun {
             stage = isOut ? stage : null;
             throw e;
         }
+    }
+
+    private CompletableFuture<CommandResult> beginMaintenance() {
+        PoolOperations pool = calls.pool.operations();
+        if (options.force) {
+            return pool.forceMaintenance(host.id(), options.anyway);
+        }
+        return options.anyway ? pool.beginMaintenanceAnyway(host.id()) : pool.beginMaintenance(host.id());
     }
 
     private void endMaintenance() throws InterruptedException {
@@ -387,7 +395,7 @@ final class UpdateRun {
     }
 
     private UpdateResult stop(String why) {
-        if (stage == null && done.isEmpty()) {
+        if (stage == null && done.isEmpty() && !hasTouchedAny) {
             isOut = false;
             return result(Outcome.REFUSED, "No host was touched. " + why);
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.recovery.VmStop;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.member.HostView;
@@ -277,6 +278,18 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    void shouldCutThePowerOfAGuestOnlyIfForced() {
+        pin();
+        facts.add("deaf");
+        assertStops(update().hosts(ids("h2")), "db", "has not been patched");
+        assertEquals("h2", pool.hostOf(db).orElseThrow().name());
+
+        update().hosts(ids("h2")).force().run().orThrow();
+
+        assertEquals(2, pool.bootsOf(db));
+    }
+
+    @Test
     void shouldNotOutwaitAReturnThatWasGivenUp() {
         during.put("patch h2", () -> facts.add("immobile db"));
 
@@ -511,6 +524,11 @@ class RollingUpdateTest implements Patcher {
                 throw new IOException("the device is busy");
             }
             host.hypervisor().stop(vm, permit);
+        }
+
+        @Override
+        public boolean shutDown(VmStop order, Duration timeout) throws Exception {
+            return !facts.contains("deaf") && Hypervisor.super.shutDown(order, timeout);
         }
 
         @Override
