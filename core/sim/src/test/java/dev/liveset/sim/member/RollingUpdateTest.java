@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RollingUpdateTest implements Patcher {
     private static final String BACKUP = "a backup is running";
+    private static final UUID STRANGER = new UUID(9, 9);
 
     private final List<String> steps = new ArrayList<>();
 
@@ -343,10 +344,10 @@ class RollingUpdateTest implements Patcher {
 
     @Test
     void shouldTakeDownAGuestOutsideThePoolOnlyIfThatIsAllowed() throws Exception {
-        pool.play("run-foreign-vm h1").run(Duration.ofSeconds(5));
-        UUID guest = pool.host("h1").hypervisor().running().iterator().next().uuid();
+        facts.add("stranger h1");
+        pool.run(Duration.ofSeconds(5));
 
-        assertRefused(update(), "h1 would take down guests outside the pool: " + guest);
+        assertRefused(update(), "h1 would take down guests outside the pool: " + STRANGER);
         assertEquals(List.of(), update().withoutReboot().plan().refusals());
         update().hosts(ids("h1")).stopOtherGuests().run().orThrow();
 
@@ -507,7 +508,11 @@ class RollingUpdateTest implements Patcher {
 
         @Override
         public Set<VmId> running() throws Exception {
-            return host.hypervisor().running();
+            Set<VmId> running = new HashSet<>(host.hypervisor().running());
+            if (facts.contains("stranger " + host.name())) {
+                running.add(VmId.of(STRANGER));
+            }
+            return running;
         }
 
         @Override
