@@ -101,11 +101,16 @@ final class UpdateGuard {
         return hosts(view, "are no longer online", host -> !host.isLive() || host.isTakenOut());
     }
 
+    /** Finds a host that was back before any view showed it as lost. This asks the pool once for each host. */
+    Optional<String> restartedHosts(PoolView view) {
+        return hosts(view, "have restarted during the update", this::hasRestarted);
+    }
+
     /** @param left the hosts whose return the update would still wait for */
     Optional<String> objection(PoolView view, List<UUID> left) {
         return lostHosts(view)
                 .or(() -> hosts(view, "are not responding", host -> host.state() != HostView.State.ONLINE))
-                .or(() -> hosts(view, "have restarted during the update", this::hasRestarted))
+                .or(() -> restartedHosts(view))
                 .or(() -> newFaults(view))
                 .or(() -> failingVms(view, left));
     }

@@ -23,6 +23,8 @@ import java.util.function.Supplier;
 /** One run of a {@link RollingUpdate}: the turns of its hosts, and the words for where it has stopped. */
 final class UpdateRun {
     private static final int LOOK_SECONDS = 5;
+    private static final int LOOKS_PER_CHECK = 6;
+    private static final int LOOKS_PER_REQUEST = 360;
     private static final int DOUBT_SECONDS = 120;
     private static final int LONG_WAIT_SECONDS = 300;
     private static final int BOOT_MINUTES = 30;
@@ -296,7 +298,7 @@ final class UpdateRun {
         UpdateWait wait = new UpdateWait(host.id(), meanwhile);
         while (true) {
             long since = calls.waitedSeconds();
-            CommandResult result = follow(request.get(), wait);
+            CommandResult result = follow(request, wait);
             if (result.status() == CommandResult.Status.DONE) {
                 warn(result.sentence());
                 return;
@@ -307,21 +309,27 @@ final class UpdateRun {
         }
     }
 
-    private CommandResult follow(CompletableFuture<CommandResult> request, UpdateWait wait)
+    /** Watches the other hosts meanwhile. Asks anew every half hour, in case the request has died with its host. */
+    private CommandResult follow(Supplier<CompletableFuture<CommandResult>> request, UpdateWait wait)
             throws InterruptedException {
+        CompletableFuture<CommandResult> open = request.get();
         try {
-            while (true) {
-                Optional<CommandResult> result = calls.within(request, LOOK_SECONDS);
+            for (int look = 1; ; look++) {
+                Optional<CommandResult> result = calls.within(open, LOOK_SECONDS);
                 if (result.isPresent()) {
                     return result.get();
                 }
                 // The own host sees nothing until it has joined.
                 PoolView view = calls.isOwn(host.id()) ? calls.question(calls.pool::view) : calls.view();
                 require(guard.lostHosts(view));
+                require(look % LOOKS_PER_CHECK == 0 ? guard.restartedHosts(view) : Optional.empty());
                 warn(view.isStale() ? "" : wait.news(view));
+                if (look % LOOKS_PER_REQUEST == 0 && open.cancel(false)) {
+                    open = request.get();
+                }
             }
         } finally {
-            request.cancel(false);
+            open.cancel(false);
         }
     }
 

@@ -49,12 +49,11 @@ final class UpdateWait {
     }
 
     private List<VmView> late(PoolView view) {
-        return view.vms().stream()
-                .filter(vm -> vm.state() == VmView.State.STOPPING
-                        ? expected == HostView.State.ENTERING_MAINTENANCE
-                                && vm.host().map(HostView::id).equals(Optional.of(host))
-                        : vm.whyNotMoved().flatMap(Problem::host).equals(Optional.of(host)))
-                .toList();
+        return expected == HostView.State.ENTERING_MAINTENANCE
+                ? UpdateCalls.host(host, view).vms()
+                : view.vms().stream()
+                        .filter(vm -> vm.whyNotMoved().flatMap(Problem::host).equals(Optional.of(host)))
+                        .toList();
     }
 
     private static boolean isMoving(VmView vm) {

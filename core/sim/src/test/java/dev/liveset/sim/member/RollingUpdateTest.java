@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.recovery.VmStop;
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.member.HostView;
@@ -25,6 +24,7 @@ import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmStop;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.io.IOException;
