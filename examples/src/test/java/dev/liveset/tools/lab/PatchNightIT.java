@@ -26,7 +26,9 @@ class PatchNightIT extends OperatorStory {
             cat $1.out; code=$(cat $1.code); rm $1.code; exit $code
             """;
 
+    /** It first gives the machine its own {@code /var/log}, for the update's log. */
     private static final String SERVER = """
+            mkdir -p $1.var/libvirt && mount --bind /var/log/libvirt $1.var/libvirt && mount --rbind $1.var /var/log || exit
             rm -f $1.script $1.code; touch $1.up
             while sleep 0.2; do
                 if [ -e $1.script ]; then mv $1.script $1.run; sh $1.run >$1.out 2>&1; echo $? >$1.end; mv $1.end $1.code; fi
