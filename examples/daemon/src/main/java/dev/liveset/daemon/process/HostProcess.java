@@ -74,7 +74,7 @@ final class HostProcess implements MemberHooks {
         }
         return builder.pool(file.pool())
                 .statefile(StatefileDisk.words(file.statefile()))
-                .statefiles(name -> StatefileDisk.open(Path.of(name)));
+                .statefiles(name -> StatefileDisk.open(file.disk(name)));
     }
 
     /** Returns the exit code when the host has left the pool or has given up. */
