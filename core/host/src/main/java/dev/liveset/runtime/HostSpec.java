@@ -20,7 +20,6 @@ import dev.liveset.statefile.StatefileVdi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,8 +74,7 @@ record HostSpec(
         ReadinessCheck readiness,
         Duration readyLimit,
         Monitoring monitoring,
-        HostRecorder.Mode recorder,
-        List<String> warnings) {
+        HostRecorder.Mode recorder) {
     /** The settings that the disks and configuration changes need. */
     HostPorts ports() {
         return new HostPorts(pool, self, keys, clock, statefile, disks, heartbeat, watchdog, nextPool, dryRun);

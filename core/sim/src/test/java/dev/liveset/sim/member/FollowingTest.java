@@ -81,7 +81,6 @@ class FollowingTest {
 
     @Test
     void shouldGetTheEventsOfAReplacedMachineFromItsSuccessor() {
-        pool.eachHost((host, member) -> member.customize(agent -> agent.warning("A warning before the join.")));
         TestHost replaced = pool.host(pool.start().member("h2").master().orElseThrow());
         TestHost other = pool.hosts().stream()
                 .filter(host -> !host.equals(replaced))
@@ -94,6 +93,7 @@ class FollowingTest {
         other.member().replace(replaced.id(), replaced.name()).join();
 
         pool.play("power-on " + replaced).runUntil(replaced::isRunning);
+        var unused = replaced.member().operations().tolerate(2); // It is recorded before the join.
         replaced.member().journal().follow("", this::store);
         pass(60);
 

@@ -17,7 +17,6 @@ import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
