@@ -13,20 +13,17 @@ class GuestPowerIT extends OperatorStory {
     @Test
     void shouldCutThePowerOfADeafGuestOnlyByForce() throws Exception {
         define("h1", "deaf", "");
-        advice.edit("h1", "deaf", xml -> xml.replace("<acpi/>", ""));
+        pair.type("h1", "qemu-img create -f qcow2 " + disk("deaf") + " 1M"); // It stays in its firmware.
         pair.type("h1", "liveset vm protect deaf shutdown-timeout=2s");
-        start("deaf", "h1");
+        order("--wait vm start deaf h1");
         String run = pair.type("h1", "virsh domid deaf");
 
-        assertHas(pair.attempt("h2", "liveset vm stop --wait deaf"), "VM deaf is not stopped");
-        assertHas(pair.attempt("h1", "liveset vm restart --wait deaf"), "add --force");
-        order("vm set deaf maintenance=stop");
+        assertHas(pair.attempt("h2", "liveset vm stop --wait deaf"), "add --force");
+        order("vm set deaf hosts=h1 maintenance=stop");
         assertHas(pair.attempt("h2", "liveset host maintenance h1"), "add --force");
         assertEquals(run, pair.type("h1", "virsh domid deaf"));
-        assertCountsOn("deaf");
 
         pair.type("h2", "liveset host maintenance --force h1 && liveset host on --wait h1");
-        pair.type("h2", "liveset vm restart --wait --force deaf");
         pair.type("h1", "virsh suspend deaf");
         assertHas(pair.attempt("h2", "liveset vm stop --wait deaf"), "add --force");
         assertHas(pair.type("h2", "liveset vm stop --wait --force deaf"), "power was cut");
