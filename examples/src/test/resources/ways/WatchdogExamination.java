@@ -1,0 +1,13 @@
+package dev.liveset.io;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Precedes the real class on the class path, so that {@code pool create} opens no device. */
+final class WatchdogExamination {
+    WatchdogExamination(HardwareWatchdogConfig config) {}
+
+    WatchdogProof examine(Duration timeout) {
+        return new WatchdogProof("stand-in", List.of(), List.of(), List.of());
+    }
+}
