@@ -13,7 +13,7 @@ public class HaHost {
     public static void main(String[] args) {
         Member member = LinuxHost.in(Path.of("/var/lib/mystack"))
                 .member()
-                .statefile("/mnt/shared/statefile") // a file on NFS, or a shared block device
+                .statefile("/mnt/shared/statefile") // on NFS; the pool's key is made beside it
                 .createIfMissing("office", List.of("10.0.0.1", "10.0.0.2", "10.0.0.3"))
                 .self(args[0]) // this host's address
                 .vms(LIBVIRT.build(), 49_152) // MiB for VMs

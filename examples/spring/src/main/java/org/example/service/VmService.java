@@ -8,6 +8,7 @@ import dev.liveset.micrometer.LivesetMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -27,7 +28,9 @@ public class VmService {
      */
     @Bean
     Member member(HaSettings settings) throws IOException {
-        Path directory = Files.createDirectories(settings.directory());
+        Path directory = Files.createDirectories(
+                settings.directory(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         // The keeper kills this process and its children. For real VMs, use HardwareWatchdog instead.
         KeeperConfig keeper = KeeperConfig.guarding(ProcessGroup.lead());
         return Member.builder()

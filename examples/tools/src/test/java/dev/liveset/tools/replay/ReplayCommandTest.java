@@ -56,7 +56,7 @@ class ReplayCommandTest {
 
     @Test
     void shouldShowPseudonymsWhereNamesWereNotRecorded() {
-        assertContains(replay("without-names"), "command: MoveVm[vm=~72da733c9ad5, toHost=0]");
+        assertContains(replay("without-names"), "command: MoveVm[vm=~72da733c9ad5, toHost=0, force=false]");
     }
 
     @Test
