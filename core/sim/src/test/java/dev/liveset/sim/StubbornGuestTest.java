@@ -28,6 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StubbornGuestTest extends PoolFixture {
     private boolean shutsDown;
     private boolean isPaused;
+    /** The pause is one that the hypervisor ends by itself, as for a snapshot. */
+    private boolean resumes;
+    /** It follows the contract of 0.7.0, and returns false because it has cut the power. */
+    private boolean cutsByItself;
+
     private int requests;
     private int powerCuts;
     private UUID db;
@@ -46,6 +51,12 @@ class StubbornGuestTest extends PoolFixture {
 
         @Override
         public boolean shutDown(VmStop order, Duration timeout) throws Exception {
+            isPaused &= !resumes;
+            if (isPaused) {
+                return false;
+            } else if (cutsByItself) {
+                super.stop(order);
+            }
             requests++;
             return shutsDown && super.shutDown(order, timeout);
         }
@@ -173,6 +184,63 @@ class StubbornGuestTest extends PoolFixture {
 
         assertFalse(pool.hostOf(db).isPresent());
         assertEquals(List.of(1, 1), List.of(requests, powerCuts));
+    }
+
+    @Test
+    void shouldAskForPoolOffAlthoughForcedMigrationsAreRunningOrQueued() {
+        pool = TestPool.of(3)
+                .migrateLive(Duration.ofSeconds(20))
+                .eachHost((host, member) -> member.vms(new Stubborn(host), 8192))
+                .start();
+        shutsDown = true;
+        for (String name : List.of("a", "b", "c")) {
+            start(name, 1, "h2");
+        }
+        vms.values()
+                .forEach(vm -> done(operations().forceMigrate(vm, host("h3")).written()));
+        done(operations().poolOff());
+
+        assertEquals(0, powerCuts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50, 100, 200, 300, 500})
+    void shouldKeepAGuestThatIsStoppedAsItArrives(int millis) {
+        pool = TestPool.of(3)
+                .migrateLive(Duration.ofSeconds(1))
+                .eachHost((host, member) -> member.vms(new Stubborn(host), 8192))
+                .start();
+        start("db", 1, "h2");
+        db = vms.get("db");
+        operations().migrate(db, host("h3"));
+        pool.runUntil(() -> at("db").equals("h3"));
+        pool.run(Duration.ofMillis(millis));
+        operations().stop(db);
+        pass(20);
+
+        assertEquals(List.of("h3", 1, 0), List.of(at("db"), pool.bootsOf(db), powerCuts));
+        assertEquals(VmView.State.RUNNING, view().vm(db).orElseThrow().state());
+    }
+
+    @Test
+    void shouldLetABriefPauseEndBeforePoolOff() {
+        begin();
+        shutsDown = true;
+        isPaused = true;
+        resumes = true;
+        pass(5);
+        done(operations().poolOff());
+
+        assertEquals(List.of(1, 0), List.of(requests, powerCuts));
+    }
+
+    @Test
+    void shouldCompleteAMoveWhoseShutdownHasFailedButEndedTheVm() {
+        begin();
+        cutsByItself = true;
+        done(operations().migrate(db, host("h3")).done());
+
+        assertEquals(List.of("h3", 1), List.of(at("db"), requests));
     }
 
     @Test

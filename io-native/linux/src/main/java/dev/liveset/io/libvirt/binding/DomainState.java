@@ -92,11 +92,6 @@ public record DomainState(int state, int reason, long memoryMib) {
         return state == CRASHED || state == SUSPENDED_BY_GUEST || state == PAUSED && !BRIEF_PAUSES.contains(reason);
     }
 
-    /** Whether the guest has finished its shutdown, and only its process is left. */
-    public boolean hasShutDown() {
-        return state == SHUTDOWN;
-    }
-
     public boolean isBeingBuilt() {
         return state == PAUSED && reason == STARTING_UP;
     }
