@@ -276,6 +276,9 @@ public final class RunningList {
      */
     private void find(VmId vm) {
         LocalClaim found = LocalClaim.found(own, vm, reportsArriving(vm));
+        if (state(vm) == VmState.PAUSED) {
+            found.listing.onListed(states.get(vm)); // The master must not adopt it before the next listing.
+        }
         found.listing.ignoreUpTo(lists);
         own.add(found);
     }
