@@ -54,6 +54,25 @@ class MigrationIT extends OperatorStory {
     }
 
     @Test
+    void shouldSetAsideAnEditThatAFullShareCouldNotTake() throws Exception {
+        protect("cramped");
+        pair.attempt("h1", "head -c 40M /dev/zero >domains/filler");
+        try {
+            pair.type("h1", "virsh desc cramped --config --title unmirrored");
+
+            order("--wait vm migrate cramped h2");
+
+            await(
+                    "it is kept",
+                    () -> pair.attempt("h1", "grep -rls unmirrored /var/lib/libvirt/liveset* domains")
+                            .contains(".replaced"));
+        } finally {
+            pair.type("h1", "rm domains/filler");
+        }
+        stop("cramped");
+    }
+
+    @Test
     void shouldFollowAMigrationByHandThatUndefinesItsSource() throws Exception {
         protect("manual");
         pair.type("h1", "virsh migrate --live --p2p --tunnelled --undefinesource manual " + pair.machines.uri("h2"));
@@ -155,6 +174,15 @@ class MigrationIT extends OperatorStory {
         pair.type("h1", "virsh start --paused windows");
         UefiVariables.mark(pair, "h1", "windows");
         pair.type("h1", "virsh destroy windows && liveset vm protect windows && liveset vm start --wait windows h1");
+
+        // This stands in for libvirt 11.3, whose destination leaves the TPM state alone when a migration fails.
+        pair.type("h2", "bindfs --delete-deny -o subtype=glusterfs,nonempty tpms /var/lib/libvirt/swtpm");
+        String reader =
+                hold("h2", "qemu-io -r -c 'sleep 100000' " + pair.images().resolve("windows.qcow2"));
+        assertHas(pair.ask("h1", "--wait vm migrate windows h2").text(), "libvirt did not move");
+        pair.type("h2", "kill " + reader + "; umount -l /var/lib/libvirt/swtpm");
+        assertHas(pair.type("h1", "virsh list --persistent"), "windows");
+        assertTrue(UefiVariables.areMarked(pair, "h1", "windows") && Files.exists(key));
 
         for (String host : new String[] {"h2", "h1"}) {
             order("--wait vm migrate windows " + host);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.io.libvirt.files.LibvirtPaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -131,10 +132,17 @@ class HostNeedsTest {
     }
 
     @Test
-    void shouldMigrateATpmOnlyWhereLibvirtSparesItsState() {
-        assertTrue(TpmEmulator.danger(List.of("nfs"), 11_002_000).isPresent());
-        assertTrue(TpmEmulator.danger(List.of("cifs"), 11_003_000).isPresent());
-        assertTrue(TpmEmulator.danger(List.of("fuse.sshfs"), 11_003_000).isPresent());
-        assertEquals(Optional.empty(), TpmEmulator.danger(List.of("nfs4"), 11_003_000));
+    void shouldMigrateATpmOnlyWhereLibvirtSparesItsState(@TempDir Path root) throws IOException {
+        LibvirtPaths paths = new LibvirtPaths(root, "qemu:///system");
+        assertTrue(TpmEmulator.danger(paths, List.of("nfs"), 11_002_000).isPresent());
+        assertTrue(TpmEmulator.danger(paths, List.of("cifs"), 11_003_000).isPresent());
+        assertTrue(TpmEmulator.danger(paths, List.of("fuse.sshfs"), 11_003_000).isPresent());
+        assertEquals(Optional.empty(), TpmEmulator.danger(paths, List.of("nfs4"), 11_003_000));
+
+        Path settings = Files.createDirectories(root.resolve("etc/libvirt"));
+        Files.createFile(settings.resolve("liveset-tpm-migrates"));
+        assertTrue(TpmEmulator.danger(paths, List.of("cifs"), 11_003_000).isPresent());
+        Files.writeString(settings.resolve("qemu.conf"), "shared_filesystems = [ \"/var/lib/libvirt/swtpm\" ]\n");
+        assertEquals(Optional.empty(), TpmEmulator.danger(paths, List.of("cifs"), 11_003_000));
     }
 }
