@@ -113,6 +113,21 @@ class HangWatchTest {
     }
 
     @Test
+    void shouldNotMissADeviceThatWasOnlyRenamed() throws IOException {
+        kind = "dev";
+        Path node = Files.write(directory.resolve("dm-3"), new byte[512]);
+        Path name = Files.createSymbolicLink(directory.resolve("image"), node);
+        probe();
+        Files.move(name, directory.resolve("renamed"));
+        probe();
+        assertFalse(watch.fails(VM));
+
+        Files.delete(node);
+        probe();
+        assertTrue(watch.fails(VM));
+    }
+
+    @Test
     void shouldNotProbeAVolumeThatIsNoFile() {
         kind = "volume";
         attributes = "pool='rbd'";
