@@ -199,6 +199,7 @@ public final class TimeMarks {
 
     /** Notes that {@code virsh save} has ended this run. Only the operator knows the file that has the memory. */
     public void noteSaved(VmId vm, String run) throws IOException {
+        FileModes.directory(directory);
         PrivateFiles.write(path(vm, SAVED), run);
     }
 

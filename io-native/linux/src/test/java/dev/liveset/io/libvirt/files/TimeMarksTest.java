@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,5 +60,14 @@ class TimeMarksTest {
         assertTrue(marks.isStarting(vm));
         pass(300);
         assertFalse(marks.isStarting(vm));
+    }
+
+    @Test
+    void shouldNoteSavedMemoryAsTheFirstMarkOfAPool() throws IOException {
+        TimeMarks marks = new TimeMarks(directory.resolve(".marks"));
+        VmId vm = new VmId(0, 1);
+        marks.noteSaved(vm, "run");
+        assertTrue(marks.isSaved(vm, "run"));
+        assertFalse(marks.isSaved(vm, "next run"));
     }
 }
