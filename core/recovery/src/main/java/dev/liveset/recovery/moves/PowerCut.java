@@ -26,12 +26,10 @@ public enum PowerCut {
      */
     public static PowerCut of(VmRecord vm, Permit held, String note, PoolIntent intent, Attributes host) {
         boolean isForced = note.equals(note(held)) || vm.assignment() != null && note.equals(note(vm.assignment()));
-        boolean mustEnd = intent.poolOff() || intent.isRebooting(held.host());
-        // A forced move still asks the guest, even if pool off or a reboot overtakes it.
-        boolean isCommandedStop = !vm.desiredRunning() || vm.hold() == VmRecord.Hold.RESUME && !mustEnd;
-        if (vm.hold() == VmRecord.Hold.RESCUE || isForced && isCommandedStop) {
+        if (vm.hold() == VmRecord.Hold.RESCUE || isForced && !vm.isToRunNow()) {
             return AT_ONCE;
         }
+        boolean mustEnd = intent.poolOff() || intent.isRebooting(held.host());
         return isForced || mustEnd || intent.isInMaintenance(held.host()) && isForced(host) ? AS_LAST_RESORT : NEVER;
     }
 
