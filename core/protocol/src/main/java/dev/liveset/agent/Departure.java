@@ -67,11 +67,6 @@ final class Departure {
         sentence = words;
     }
 
-    /** Ends like a failed start, because a host that has not written its section yet has nothing to take back. */
-    void skipGoodbye() {
-        clean = false;
-    }
-
     void endWith(String words) {
         sentence = words;
     }

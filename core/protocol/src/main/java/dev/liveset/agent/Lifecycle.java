@@ -61,12 +61,8 @@ final class Lifecycle {
     /** Starts the leave that an operator asked for. A member stays if it is still armed at the deadline, if there is one. */
     void leaveBy(Long untilNanos) {
         boolean canStay = state == AgentState.RUNNING && parts.quorum.online();
-        boolean isUnannounced = state.compareTo(AgentState.RUNNING) < 0;
         leave(null, "");
         departure.limit(canStay ? untilNanos : null);
-        if (isUnannounced) {
-            departure.skipGoodbye();
-        }
     }
 
     /** Starts a leave after which the VMs keep running. The host stays if it is still armed at the deadline. */

@@ -28,18 +28,6 @@ class AgentStartStoriesTest {
     }
 
     @Test
-    void shouldEndAtOnceIfItIsSuspendedOrLeavesBeforeItsFirstWrite() {
-        pool.readsFail = 0b11;
-        pool.run(SECOND);
-
-        pool.step(0, Input.suspension(1, pool.now + 10 * SECOND));
-        pool.step(1, new Event.CommandGiven(1, new Command.Leave(false)));
-
-        assertStopped(0, null, "suspended");
-        assertStopped(1, null, "");
-    }
-
-    @Test
     void shouldGiveUpAfterT2WithoutAnyRead() {
         pool.readsFail = 0b01;
         pool.run(10 * SECOND);
