@@ -82,14 +82,15 @@ public final class Suspension implements Procedure {
             outageNanos = now.nowNanos();
         }
         if (stage == Situation.Stage.ENDED) {
-            return last instanceof Step.Suspend && answer.status() != Status.DONE
+            // A close only has to end the member. Its caller checks the watchdog.
+            return purpose != Purpose.CLOSE && last instanceof Step.Suspend && answer.status() != Status.DONE
                     ? Step.unknown("The member has ended before the host was suspended.")
                     : Step.done();
         } else if (last instanceof Step.Suspend && answer.status() == Status.REFUSED && !isBusy && stage.isInPool()) {
             return Step.refused(answer.sentence());
         } else if (stage.hasNoAgent() && !stage.isBlind()) {
             return Step.Plain.END;
-        } else if (isPatient ? now.nowNanos() - outageNanos >= EXIT_LIMIT_NANOS : spentNanos >= LIMIT_NANOS) {
+        } else if (isPatient ? now.nowNanos() - outageNanos >= EXIT_LIMIT_NANOS : spentNanos >= limitNanos(now)) {
             return mayTakeEffect
                     ? Step.unknown("The host has not stopped in time, but may still do so.")
                     : Step.refused("The host cannot record its suspension, so it stays in the pool. Try again when it"
@@ -106,6 +107,12 @@ public final class Suspension implements Procedure {
         }
         boolean isQuiet = last == Step.Plain.CHECK_MOMENT && answer.status() == Status.DONE;
         return isQuiet || spentNanos >= QUIET_NANOS ? new Step.Suspend(disarmNanos(now)) : Step.Plain.CHECK_MOMENT;
+    }
+
+    /** An agent that has not written its section yet can wait out the statefile timeout twice before it ends. */
+    private long limitNanos(Situation now) {
+        boolean isEnding = mayTakeEffect && now.stage() == Situation.Stage.STARTING;
+        return LIMIT_NANOS + (isEnding ? 2 * now.pool().timings().statefileTimeoutNanos() : 0);
     }
 
     private static long disarmNanos(Situation now) {

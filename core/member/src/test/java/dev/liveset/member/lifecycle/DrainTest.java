@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class DrainTest {
     private static final CommandResult NOT_TAKEN = new CommandResult(CommandResult.Status.NOT_MASTER, "Ask h1.");
     private static final VmId VM = new VmId(0, 1);
-    private static final PoolConfig POOL = new PoolConfig(
+    static final PoolConfig POOL = new PoolConfig(
             "p",
             Generation.parse(new UUID(1, 1).toString()),
             List.of(host(0), host(1)),
