@@ -59,6 +59,9 @@ final class MaintenanceForecast {
     /** The hosts that are being emptied, or are out of the pool on purpose. */
     private long takenOut;
 
+    /** The hosts whose planned maintenance may cut the power of a paused guest. */
+    private List<Integer> forced = List.of();
+
     /** Starts from the layout that the moves under way will leave. */
     MaintenanceForecast(PoolView view) {
         this.view = view;
@@ -84,14 +87,16 @@ final class MaintenanceForecast {
     }
 
     /** Plans each host in turn. One that cannot be emptied is left as it is. */
-    static List<MaintenancePlan> of(PoolView view, List<Integer> hosts, boolean anyway) {
+    static List<MaintenancePlan> of(PoolView view, List<Integer> hosts, boolean anyway, boolean force) {
         if (view.isStale() || !view.picture().hasDisk() || !view.picture().isSettled()) {
             throw LivesetException.refused(
                     Reason.BUSY,
                     "A maintenance cannot be planned now. "
                             + view.whyStale().orElse("The pool is handling a failure; try again in a moment."));
         }
-        return new MaintenanceForecast(view).inTurn(hosts, anyway);
+        MaintenanceForecast forecast = new MaintenanceForecast(view);
+        forecast.forced = force ? hosts : List.of();
+        return forecast.inTurn(hosts, anyway);
     }
 
     private List<MaintenancePlan> inTurn(List<Integer> hosts, boolean anyway) {
@@ -146,7 +151,7 @@ final class MaintenanceForecast {
         return new Evacuee(
                 vm.record(),
                 destinations().source(host),
-                Evacuee.isPaused(vm.claim()),
+                Evacuee.isPaused(vm.claim()) && !forced.contains(host),
                 vm.claim() == null
                         ? VmMobility.FREE
                         : MobilityNote.of(vm.record(), vm.claim().permit()),

@@ -43,7 +43,7 @@ interface Operations {
 
     CompletableFuture<CommandResult> evacuate(UUID host);
 
-    CompletableFuture<List<MaintenancePlan>> planMaintenance(List<UUID> hosts, boolean anyway);
+    CompletableFuture<List<MaintenancePlan>> planMaintenance(List<UUID> hosts, boolean anyway, boolean force);
 
     CompletableFuture<CommandResult> beginMaintenance(UUID host, boolean anyway, boolean force);
 

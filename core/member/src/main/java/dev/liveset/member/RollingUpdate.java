@@ -49,7 +49,7 @@ public final class RollingUpdate {
 
     /** Names what is installed, such as a ticket or a version, so that an update with another name skips no host. */
     public RollingUpdate named(String name) {
-        options.name = Objects.requireNonNull(name, "name");
+        options.nameHash = Objects.requireNonNull(name, "name").hashCode();
         return this;
     }
 
@@ -59,7 +59,7 @@ public final class RollingUpdate {
         return this;
     }
 
-    /** <b>Cuts the power</b> of a guest that must stop, and does not shut down in time. A paused one still blocks the plan. */
+    /** <b>Cuts the power</b> of a guest that must stop, and is paused or does not shut down in time. */
     public RollingUpdate force() {
         options.force = true;
         return this;
@@ -103,7 +103,16 @@ public final class RollingUpdate {
      * interrupt the thread: it then returns with the thread's interrupt status set.
      */
     public UpdateResult run() {
-        return new UpdateRun(new UpdateCalls(pool), patcher, options).run();
+        return new UpdateRun(new UpdateCalls(pool), options).run(patcher);
+    }
+
+    /**
+     * Checks a member's host after its reboot has {@linkplain UpdateResult.Outcome#OWN_HOST_REBOOTS ended an update}. Call
+     * it after {@link Member#rejoin}. It blocks until the host has joined, and its VMs are back. If the host fails a
+     * check, the pool shows the update as stopped there.
+     */
+    public static UpdateResult finish(Member member) {
+        return new UpdateRun(new UpdateCalls(member), new UpdateOptions()).finish(member);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.Words;
+import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.settings.UpdateNote;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +47,12 @@ final class UpdateGuard {
 
     private final int inheritedFaults;
 
+    /** The host whose turn it is, as it was when the turn began. */
+    private HostView source;
+
+    /** The migrations that have failed in this turn. The host forgets one as soon as another attempt succeeds. */
+    private final Map<String, String> failedMoves = new HashMap<>();
+
     /** @param resumed the note of the update that this run resumes */
     UpdateGuard(PoolView view, UpdateNote resumed, ToLongFunction<UUID> incarnations) {
         this.incarnations = incarnations;
@@ -66,6 +73,8 @@ final class UpdateGuard {
 
     void onTurn(HostView host, PoolView view) {
         expected.remove(host.id());
+        source = host;
+        failedMoves.clear();
         if (!HostSet.contains(inherited, host.index())) {
             baselines.put(
                     host.id(),
@@ -73,6 +82,13 @@ final class UpdateGuard {
                             Set.copyOf(faults(host, view)),
                             view.vms().stream().map(VmView::id).collect(Collectors.toSet())));
         }
+    }
+
+    void onLook(PoolView view) {
+        Map<String, String> now =
+                new HashMap<>(UpdateCalls.host(source.id(), view).facts().failedMoves());
+        now.entrySet().removeAll(source.facts().failedMoves().entrySet());
+        failedMoves.putAll(now);
     }
 
     int faultsBefore() {
@@ -165,7 +181,7 @@ final class UpdateGuard {
         byKind.forEach((what, vms) -> clauses.add((host.name() + " " + what + " " + Words.few(vms)).strip()));
     }
 
-    private static List<Fault> faults(HostView host, PoolView view) {
+    private List<Fault> faults(HostView host, PoolView view) {
         List<Fault> faults = new ArrayList<>();
         if (host.isDegraded()) {
             faults.add(new Fault("fails its health check", null));
@@ -182,8 +198,20 @@ final class UpdateGuard {
             if (vm.hostIndex() == host.index() && isDownFor(vm, Set.of(Problem.Code.VM_DISK_LOST))) {
                 faults.add(new Fault("cannot reach the disks of", vm.id()));
             }
+            if (hasRefused(host, vm)) {
+                faults.add(new Fault("has refused the migration of", vm.id()));
+            }
         }
         return faults;
+    }
+
+    /** The failure was not the VM's own if that has migrated to a third host since. */
+    private boolean hasRefused(HostView host, VmView vm) {
+        return Integer.toString(host.index()).equals(failedMoves.get(vm.id().toString()))
+                && OnMaintenance.of(vm.record()) == OnMaintenance.MIGRATE
+                && vm.isUp()
+                && vm.hostIndex() != host.index()
+                && vm.hostIndex() != source.index();
     }
 
     private static Optional<String> failingVms(PoolView view, List<UUID> hosts) {

@@ -10,13 +10,15 @@ import java.util.concurrent.TimeUnit;
 /** Writes the {@link UpdateNote} of one run, and renews it in the background, because a patch may take hours. */
 final class UpdateLease {
     private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(UpdateNote.LEASE_MILLIS / 5);
-    private static final int LAST_WRITE_SECONDS = 10;
+    private static final int WRITE_SECONDS = 10;
 
     final long run = newRun();
     private final UpdateCalls calls;
 
     /** The note that is being renewed, or null. */
     private UpdateNote renewed;
+
+    private boolean hasWritten;
 
     UpdateLease(UpdateCalls calls) {
         this.calls = calls;
@@ -54,6 +56,8 @@ final class UpdateLease {
      * @throws LivesetException if another run has written its own
      */
     String write(UpdateNote note) throws InterruptedException {
+        boolean isFirst = !hasWritten;
+        hasWritten = true;
         requireHeld(note, calls.view());
         renew(note);
         String why;
@@ -64,13 +68,18 @@ final class UpdateLease {
             why = e.getMessage();
         }
         if (!why.isEmpty()) {
-            requireHeld(note, calls.view());
+            // The master refuses the second of two updates before the note of the first is on the statefile.
+            requireHeld(note, calls.viewUntil(isFirst ? WRITE_SECONDS : 0, view -> !isHeld(note, view)));
         }
         return why;
     }
 
+    private static boolean isHeld(UpdateNote note, PoolView view) {
+        return view.updateNote().run() == 0 || note.mayReplace(view.updateNote());
+    }
+
     private static void requireHeld(UpdateNote note, PoolView view) {
-        if (view.updateNote().run() != 0 && !note.mayReplace(view.updateNote())) {
+        if (!isHeld(note, view)) {
             throw UpdateCalls.failure("Another update has taken over, or the pool was told to forget this one.");
         }
     }
@@ -107,6 +116,6 @@ final class UpdateLease {
     /** Makes one attempt. Without this write, the note runs out. */
     void end(UpdateNote last) throws InterruptedException {
         stopRenewing();
-        var unused = calls.within(send(last).exceptionally(failure -> CommandResult.OK), LAST_WRITE_SECONDS);
+        var unused = calls.within(send(last).exceptionally(failure -> CommandResult.OK), WRITE_SECONDS);
     }
 }

@@ -36,9 +36,7 @@ final class UpdatePlanner {
     /** Returns the note of the stopped update that one with these options resumes, if there is any. */
     static UpdateNote resumed(PoolView view, UpdateOptions options) {
         UpdateNote note = view.updateNote();
-        return note.state() == UpdateNote.State.STOPPED && note.name() == options.name.hashCode()
-                ? note
-                : UpdateNote.NONE;
+        return note.state() == UpdateNote.State.STOPPED && note.name() == options.nameInNote() ? note : UpdateNote.NONE;
     }
 
     /** Names the running guests that the pool does not manage. Its own record of them ends when the host leaves. */
@@ -65,9 +63,11 @@ final class UpdatePlanner {
         } else if (!view.isStale()
                 && view.update().filter(UpdateStatus::isRunning).isPresent()) {
             refusals.add("Another update is under way, at "
-                    + view.nameInSlot(view.updateNote().host())
-                    + ". Wait for it. If it was killed, the pool notices that"
-                    + " within " + (view.updateNote().incarnation() > 0 ? "an hour." : "five minutes."));
+                    + view.nameInSlot(view.updateNote().host()) + ". Wait for it. "
+                    + (view.updateNote().incarnation() > 0
+                            ? "It runs on that host, so the pool notices a stop only after an hour. If it has stopped,"
+                                    + " update only that host from there, or bring it back."
+                            : "If it was killed, the pool notices that within five minutes."));
         } else {
             for (HostView host : candidates()) {
                 if (takesPart(host)) {
@@ -146,9 +146,8 @@ final class UpdatePlanner {
     }
 
     private List<MaintenancePlan> maintenances(List<HostView> hosts) throws InterruptedException {
-        List<MaintenancePlan> plans = calls.question(() -> options.anyway
-                ? calls.pool.operations().planMaintenanceAnyway(ids(hosts))
-                : calls.pool.operations().planMaintenance(ids(hosts)));
+        List<MaintenancePlan> plans = calls.question(
+                () -> calls.pool.operations().planMaintenance(ids(hosts), options.anyway, options.force));
         Optional<MaintenancePlan> blocked = plans.stream()
                 .filter(plan -> plan.verdict().status() != CommandResult.Status.DONE)
                 .findFirst();

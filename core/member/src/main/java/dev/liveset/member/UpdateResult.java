@@ -21,8 +21,8 @@ public record UpdateResult(
         /** Each host of the plan is updated and back. */
         DONE,
         /**
-         * The last host is rebooting, and the update has run through that host. End its maintenance after the boot, with
-         * {@link Member#rejoin}.
+         * The last host is rebooting, and the update has run through that host. After the boot, call
+         * {@link Member#rejoin} and {@link RollingUpdate#finish}.
          */
         OWN_HOST_REBOOTS,
         /** No host was touched. */

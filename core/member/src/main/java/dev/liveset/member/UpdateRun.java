@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 
 /** One run of a {@link RollingUpdate}: the turns of its hosts, and the words for where it has stopped. */
 final class UpdateRun {
-    private static final int LOOK_SECONDS = 5;
-    private static final int LOOKS_PER_CHECK = 6;
-    private static final int LOOKS_PER_REQUEST = 360;
+    private static final int LOOK_SECONDS = 2;
+    private static final int LOOKS_PER_CHECK = 15;
+    private static final int LOOKS_PER_REQUEST = 900;
     private static final int DOUBT_SECONDS = 120;
     private static final int LONG_WAIT_SECONDS = 300;
     private static final int BOOT_MINUTES = 30;
@@ -35,11 +35,11 @@ final class UpdateRun {
     private static final int CHECK_SECONDS = 40;
 
     private final UpdateCalls calls;
-    private final Patcher patcher;
     private final UpdateOptions options;
     private final UpdateLease lease;
     private final List<UUID> done = new ArrayList<>();
     private final List<UUID> left = new ArrayList<>();
+    private Patcher patcher;
     private PoolView planned;
     private UpdateNote resumed;
     private UpdateGuard guard;
@@ -62,17 +62,29 @@ final class UpdateRun {
     private String lastDetail = "";
     private boolean hasWarnedOfNote;
 
-    UpdateRun(UpdateCalls calls, Patcher patcher, UpdateOptions options) {
+    UpdateRun(UpdateCalls calls, UpdateOptions options) {
         this.calls = calls;
-        this.patcher = patcher;
         this.options = options;
         lease = new UpdateLease(calls);
     }
 
-    UpdateResult run() {
+    private interface Work {
+        UpdateResult run() throws InterruptedException;
+    }
+
+    UpdateResult run(Patcher patcher) {
+        this.patcher = patcher;
+        return conclude(this::planAndUpdate);
+    }
+
+    UpdateResult finish(Member member) {
+        return conclude(() -> finishOwnTurn(member));
+    }
+
+    private UpdateResult conclude(Work work) {
         boolean isInterrupted = false;
         try {
-            return planAndUpdate();
+            return work.run();
         } catch (LivesetException e) {
             return stop(e.getMessage());
         } catch (InterruptedException e) {
@@ -89,7 +101,7 @@ final class UpdateRun {
     private boolean endNote() {
         lease.stopRenewing();
         try {
-            if (guard != null && !hasLostMaster) {
+            if (guard != null && !(hasLostMaster && isOut)) {
                 lastIncarnation = isOut ? lastIncarnation : 0;
                 boolean isUntouched = done.isEmpty() && resumed.done() == 0 && step() == Step.UNTOUCHED;
                 lease.end(note(left.isEmpty() || isUntouched ? State.OVER : State.STOPPED));
@@ -108,7 +120,7 @@ final class UpdateRun {
         if (!plan.refusals().isEmpty()) {
             return stop(String.join("\n", plan.refusals()));
         } else if (left.isEmpty()) {
-            return result(Outcome.DONE, "No host needs the update.");
+            return result(Outcome.DONE, "No host needs the update." + leftAlone());
         }
         resumed = UpdatePlanner.resumed(planned, options);
         host = UpdateCalls.host(left.get(0), planned);
@@ -117,15 +129,41 @@ final class UpdateRun {
             host = UpdateCalls.host(left.get(0), planned);
             if (!takeTurn()) {
                 return result(
-                        Outcome.OWN_HOST_REBOOTS, "The update is done, except that " + host.name() + " is rebooting.");
+                        Outcome.OWN_HOST_REBOOTS,
+                        "The update is done, except that " + host.name() + " is rebooting." + leftAlone());
             }
-            tell(Stage.DONE, "");
-            done.add(left.remove(0));
-            stage = null;
         }
         List<String> names =
                 done.stream().map(id -> UpdateCalls.host(id, planned).name()).toList();
-        return result(Outcome.DONE, "The update is done on " + String.join(", ", names) + ".");
+        return result(Outcome.DONE, "The update is done on " + String.join(", ", names) + "." + leftAlone());
+    }
+
+    /** Such a host may be one at which an update has stopped that the pool no longer knows of. */
+    private String leftAlone() {
+        List<String> names = planned.hosts().stream()
+                .filter(other -> options.hosts.isEmpty() && other.isInMaintenance())
+                .filter(other -> !done.contains(other.id()) && !left.contains(other.id()))
+                .map(HostView::name)
+                .toList();
+        return names.isEmpty() ? "" : " It has left out the hosts in maintenance: " + String.join(", ", names) + ".";
+    }
+
+    /** The note counts as over once that host has joined, but it still has what the checks need. */
+    private UpdateResult finishOwnTurn(Member member) throws InterruptedException {
+        var unused = calls.within(member.joined(), Integer.MAX_VALUE);
+        planned = calls.view();
+        resumed = planned.updateNote();
+        host = UpdateCalls.host(member.id(), planned);
+        if (resumed.incarnation() == 0 || resumed.host() != host.index()) {
+            return result(Outcome.DONE, "The pool knows of no update that has rebooted " + host.name() + ".");
+        }
+        options.nameHash = resumed.name();
+        left.add(host.id());
+        guard = new UpdateGuard(planned, resumed, this::incarnationOf);
+        guard.onTurn(host, planned);
+        enter(Stage.RETURNING);
+        awaitReturn(CHECK_AFTER_BOOT_SECONDS);
+        return result(Outcome.DONE, "The update is done on " + host.name() + ".");
     }
 
     private long incarnationOf(UUID id) {
@@ -156,12 +194,19 @@ final class UpdateRun {
         }
         enter(Stage.RETURNING);
         endMaintenance();
+        awaitReturn(reboots ? CHECK_AFTER_BOOT_SECONDS : CHECK_SECONDS);
+        return true;
+    }
+
+    private void awaitReturn(int checkSeconds) throws InterruptedException {
         await(() -> calls.pool.operations().awaitReturn(host.id()), HostView.State.ONLINE);
         guard.expect(host.id());
         enter(Stage.CHECKING);
-        calls.pause(reboots ? CHECK_AFTER_BOOT_SECONDS : CHECK_SECONDS);
+        calls.pause(checkSeconds);
         check();
-        return true;
+        tell(Stage.DONE, "");
+        done.add(left.remove(0));
+        stage = null;
     }
 
     /** Throws unless the pool is as sound as the update has found it. */
@@ -203,11 +248,14 @@ final class UpdateRun {
             }
         } catch (LivesetException e) {
             // The pool needs this host more than ever if another has failed, and no patch has touched it yet.
-            if (isOut && !wasOut && guard.objection(calls.view(), List.of()).isPresent()) {
+            Optional<String> cause = guard.objection(calls.view(), List.of());
+            if (isOut && !wasOut && cause.isPresent()) {
                 endMaintenance();
             }
             stage = isOut ? stage : null;
-            throw e;
+            throw cause.filter(why -> !why.equals(e.getMessage()))
+                    .map(why -> failure(why + " " + e.getMessage()))
+                    .orElse(e);
         }
     }
 
@@ -321,6 +369,7 @@ final class UpdateRun {
                 }
                 // The own host sees nothing until it has joined.
                 PoolView view = calls.isOwn(host.id()) ? calls.question(calls.pool::view) : calls.view();
+                guard.onLook(view);
                 require(guard.lostHosts(view));
                 require(look % LOOKS_PER_CHECK == 0 ? guard.restartedHosts(view) : Optional.empty());
                 warn(view.isStale() ? "" : wait.news(view));
@@ -375,7 +424,7 @@ final class UpdateRun {
                 lease.run,
                 planned.updateNote().run(),
                 state,
-                options.name.hashCode(),
+                options.nameInNote(),
                 (resumed.done() | setOf(done)) & ~setOf(left),
                 setOf(left),
                 host.index(),

@@ -86,6 +86,7 @@ final class ViewText {
                 .unless(-1, "statefile-age", host.statefileAgeMillis())
                 .flag("supports-maintenance", host.supportsMaintenance())
                 .all("other-guest", host.otherGuests())
+                .pairs("failed-move", host.failedMoves())
                 .build();
     }
 
@@ -113,7 +114,8 @@ final class ViewText {
                 line.integer("heartbeat-age", -1),
                 line.integer("statefile-age", -1),
                 line.flag("supports-maintenance"),
-                line.all("other-guest").stream().map(UUID::fromString).toList());
+                line.all("other-guest").stream().map(UUID::fromString).toList(),
+                line.pairs("failed-move"));
     }
 
     private static Line write(VmView vm) {

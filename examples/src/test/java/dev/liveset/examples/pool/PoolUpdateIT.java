@@ -172,7 +172,7 @@ class PoolUpdateIT {
         assertDone("gamma", "reboot gamma", "alpha", "reboot alpha");
         assertEquals(starts + 1, startsOf("pinned"), "it has waited for its host's boot");
         assertFalse(Files.exists(directory.resolve("alpha/on")));
-        order("--wait host on alpha");
+        shell.await("liveset status --state-dir alpha", text -> text.contains("3 of 3") && !text.contains("An update"));
     }
 
     @Test
@@ -199,10 +199,12 @@ class PoolUpdateIT {
         assertHas(fails(UPDATE + NOTED), "--reboot-by");
         assertHas(fails(UPDATE + REBOOTS + NOTED + "delta"), "There is no host 'delta'");
         assertHas(succeeds(UPDATE + REBOOTS + NOTED + "--dry-run"), "web", "pinned", "The update can begin.");
+        assertHas(succeeds("liveset host maintenance --state-dir alpha --dry-run --force beta"), "web");
         assertDone();
     }
 
     @Test
+    @Tag("release")
     void shouldTakeNoFurtherHostOutOnceAnotherHasFailed() throws Exception {
         String said = fails(UPDATE + "--no-reboot gamma alpha --run 'echo $LIVESET_HOST >>done; [ -e go ] && exit;"
                 + " kill -9 $(cat beta.pid); until liveset host list --state-dir alpha | grep -q \"beta *offline\";"
@@ -289,6 +291,7 @@ class PoolUpdateIT {
     }
 
     @Test
+    @Tag("release")
     void shouldSayHowToResumeAfterCtrlCAndAFailedRebootOfTheLocalHost() throws Exception {
         shell.done("setsid env --default-signal on alpha " + UPDATE + REBOOTS + "alpha --run '" + SLOW
                 + ">stopped 2>&1 & echo $! >group");
@@ -308,6 +311,7 @@ class PoolUpdateIT {
     }
 
     @Test
+    @Tag("release")
     void shouldSayWhereItStoppedIfTheNoteForTheLocalBootCannotBeRemoved() throws Exception {
         String said = fails(UPDATE + NOTED + "--reboot-by 'rm alpha/on; mkdir -p alpha/on/full; false' alpha");
         shell.done("rm -r alpha/on");

@@ -24,6 +24,8 @@ import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
@@ -31,6 +33,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +69,10 @@ class RollingUpdateTest implements Patcher {
 
     @BeforeEach
     void begin() {
-        pool = TestPool.of(3).asShipped().eachHost((host, member) -> member.vms(new Guests(host), 65_536));
+        pool = TestPool.of(3)
+                .asShipped()
+                .migrateLive(Duration.ofSeconds(3))
+                .eachHost((host, member) -> member.vms(new Guests(host), 65_536));
         db = pool.startVm("db", "h2");
         pool.startVm("web", "h2");
     }
@@ -94,7 +100,7 @@ class RollingUpdateTest implements Patcher {
         pool.member("h1").enterMaintenance(id("h3")).join();
 
         assertHas(update().plan().remarks().toString(), "h1 is skipped", "h3 is left alone");
-        update().anyway().run().orThrow();
+        assertEnds(Outcome.DONE, update().run(), "left out the hosts in maintenance: h3");
 
         assertSteps("patch h2");
         assertTrue(view().host("h3").orElseThrow().isInMaintenance());
@@ -116,12 +122,13 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    @Tag("release")
     void shouldSkipNoHostForAnUpdateWithAnotherName() {
         failAtH2();
 
-        update().named("other").withoutReboot().run().orThrow();
+        update().named("other").run().orThrow();
 
-        assertSteps("patch h2, patch h1, patch h3");
+        assertSteps("patch h2, reboot h2, patch h1, reboot h1, patch h3, reboot h3");
     }
 
     @Test
@@ -201,6 +208,15 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    void shouldPatchNoFurtherHostOnceAnUpdatedOneRefusesAMigration() {
+        during.put("patch h1", () -> facts.add("closed h1"));
+
+        assertStops(update(), "h1 has refused the migration of", "h2, which has not been updated");
+
+        assertSteps("patch h1, reboot h1");
+    }
+
+    @Test
     void shouldAcceptAHostThatHasFailedItsStartChecksBefore() {
         facts.add("unfit h1");
         pool.run(Duration.ofSeconds(5));
@@ -263,6 +279,7 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    @Tag("release")
     void shouldNotOutwaitABackupWhileAnotherVmCannotLeave() {
         backupEnd = Instant.MAX;
         facts.add("immobile web");
@@ -271,6 +288,7 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    @Tag("release")
     void shouldNotWaitForAShutdownThatFails() {
         operations().setVm(db, Map.of("maintenance", "restart")).join().orThrow();
         facts.addAll(List.of("immobile db", "unstoppable h2"));
@@ -291,6 +309,18 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    void shouldPlanToStopAPausedGuestOnlyIfForced() {
+        pin();
+        facts.add("paused");
+        pool.run(Duration.ofSeconds(5));
+        assertRefused(update().hosts(ids("h2")), "paused");
+
+        update().hosts(ids("h2")).force().run().orThrow();
+
+        assertEquals(2, pool.bootsOf(db));
+    }
+
+    @Test
     void shouldNotOutwaitAReturnThatWasGivenUp() {
         during.put("patch h2", () -> facts.add("immobile db"));
 
@@ -299,6 +329,7 @@ class RollingUpdateTest implements Patcher {
 
     @ParameterizedTest
     @ValueSource(strings = {"best-effort", "none"})
+    @Tag("release")
     void shouldNotWaitForAVmThatHadEndedAndIsNotRestarted(String protection) {
         operations().setVm(db, Map.of("protection", protection)).join().orThrow();
         pool.host("h2").crashVm(db);
@@ -308,6 +339,7 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    @Tag("release")
     void shouldRefuseAtAnyMomentWhileAVmFailsToStart() throws Exception {
         pin();
         facts.add("unstartable db");
@@ -322,6 +354,7 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    @Tag("release")
     void shouldResumeAlthoughAVmIsDownUntilItsHostIsBack() {
         pin();
         failAtH2();
@@ -373,9 +406,48 @@ class RollingUpdateTest implements Patcher {
         assertSteps("patch h2, reboot h2, patch h3, reboot h3, patch h1, reboot h1");
         pool.run(Duration.ofMinutes(1));
         assertEquals(status(true, ids("h2", "h3"), ids("h1")), view().update());
+        assertRefused(update(), "update only that host from there");
         pool.member("h1").rejoin().join();
-        operations().awaitReturn(id("h1")).join().orThrow();
+        assertEnds(Outcome.DONE, RollingUpdate.finish(pool.member("h1")), "done on h1");
         assertEquals(Optional.empty(), view().update());
+        assertEnds(Outcome.DONE, RollingUpdate.finish(pool.member("h1")), "knows of no update");
+    }
+
+    @Test
+    void shouldCheckTheMembersOwnHostAfterItsReboot() {
+        during.put("patch h1", () -> facts.add("unfit h1"));
+        RollingUpdate.of(pool.member("h1"), this).hosts(ids("h1", "h3")).run().orThrow();
+        pool.run(Duration.ofMinutes(1));
+        pool.member("h1").rejoin().join();
+
+        assertEnds(Outcome.STOPPED, RollingUpdate.finish(pool.member("h1")), "h1 fails the start check of db, web");
+
+        assertEquals(status(false, ids("h3"), ids("h1")), view().update());
+        facts.clear();
+        update().hosts(ids("h1", "h3")).run().orThrow();
+        assertSteps("patch h3, reboot h3, patch h1, reboot h1");
+    }
+
+    @Test
+    void shouldRefuseAnUpdateIfAnotherHasBegunSinceItsPlan() {
+        RollingUpdate first = update().hosts(ids("h3"));
+        RollingUpdate second =
+                update().hosts(ids("h1")).onPlan(plan -> first.run().orThrow());
+
+        assertRefused(second, "Another update has taken over");
+
+        assertSteps("patch h3, reboot h3");
+    }
+
+    @Test
+    void shouldRebootTheHostsThatAStoppedUpdateHasOnlyPatched() {
+        during.put("patch h2", () -> Thread.currentThread().interrupt());
+        assertStops(update().withoutReboot(), "interrupted");
+        assertTrue(Thread.interrupted());
+
+        update().hosts(ids("h1", "h2")).run().orThrow();
+
+        assertSteps("patch h1, patch h2, patch h2, reboot h2, patch h1, reboot h1");
     }
 
     @Test
@@ -516,6 +588,12 @@ class RollingUpdateTest implements Patcher {
         }
 
         @Override
+        public Collection<VmSight> look() throws Exception {
+            VmState state = facts.contains("paused") ? VmState.PAUSED : VmState.RUNNING;
+            return running().stream().map(vm -> new VmSight(vm, state, "")).toList();
+        }
+
+        @Override
         public void start(VmRecord vm, Permit permit) throws Exception {
             if (facts.contains("unstartable " + vm.name())) {
                 throw new VmNotStartedException("its image is gone");
@@ -555,7 +633,8 @@ class RollingUpdateTest implements Patcher {
         public void move(VmMove order) throws IOException {
             if (isBusy(order.vm())) {
                 throw new VmBusyException(BACKUP);
-            } else if (facts.contains("immobile " + order.vm().name())) {
+            } else if (facts.contains("immobile " + order.vm().name())
+                    || facts.contains("closed h" + (order.vm().move().host() + 1))) {
                 throw new IOException("Host key verification failed");
             }
         }

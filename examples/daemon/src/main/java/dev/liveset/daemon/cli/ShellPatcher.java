@@ -26,6 +26,9 @@ final class ShellPatcher implements Patcher {
     /** ssh exits with 255, and a shell that a signal has ended with more than this. */
     private static final int BROKEN = 128;
 
+    /** The exit code of {@code timeout}. */
+    private static final int TIMED_OUT = 124;
+
     /**
      * The command has a session of its own and writes to a file, so neither Ctrl-C nor a broken connection ends it halfway.
      * The lock keeps a resumed update from running it twice at once.
@@ -119,7 +122,7 @@ final class ShellPatcher implements Patcher {
         if (isHere) {
             note.write();
             isRebootingHere = true;
-            local.tell("  " + here + " rejoins by itself. To see it back with its VMs, run: liveset host on --wait");
+            local.tell("  " + here + " rejoins by itself, and is checked then. To see the result: liveset status");
         }
         try {
             // A reboot often breaks the connection, so only the boot id tells whether it has happened.
@@ -163,6 +166,9 @@ final class ShellPatcher implements Patcher {
         });
         if (code > BROKEN) {
             throw new IOException("The connection to " + host.name() + " was lost.");
+        } else if (code == TIMED_OUT) {
+            throw new IOException(
+                    "libvirt on " + host.name() + " does not say which guests run there. Check its daemon.");
         }
         guests.remove(DOMAIN_0);
         return guests;

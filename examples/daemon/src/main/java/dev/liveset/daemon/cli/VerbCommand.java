@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -102,9 +103,9 @@ public final class VerbCommand implements Callable<Integer> {
             words.set(1, Verb.HOST_PLAN.words().get(1));
             return host.ask(request(
                     words,
-                    parsed.hasMatchedOption(Flag.ANYWAY.option())
-                            ? Map.of(Flag.ANYWAY, Flag.ANYWAY.word())
-                            : Map.of()));
+                    Stream.of(Flag.ANYWAY, Flag.FORCE)
+                            .filter(flag -> parsed.hasMatchedOption(flag.option()))
+                            .collect(Collectors.toMap(flag -> flag, Flag::word))));
         }
         Verb typed = Verb.of(words).orElseThrow();
         if (!typed.takes(words.size() - typed.words().size())) {

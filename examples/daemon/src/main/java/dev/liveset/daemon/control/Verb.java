@@ -168,7 +168,7 @@ public enum Verb {
     VM_RELEASE(Needs.VMS, "vm release VM", ""),
     VM_IMPORT(Needs.VMS, "vm import-list FILE [LINE]...", ""),
     HOST_DRAIN(Needs.POOL, "host drain HOST", ""),
-    HOST_PLAN(Needs.VMS, "host plan-maintenance [--anyway] [HOST]...", ""),
+    HOST_PLAN(Needs.VMS, "host plan-maintenance [--anyway] [--force] [HOST]...", ""),
     HOST_NAME(Needs.POOL, "host name", ""),
     HOST_NAMES(Needs.POOL, "host names", ""),
     HOST_HERE(Needs.NOTHING, "host here [HOST]", ""),
