@@ -162,7 +162,7 @@ stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.ja
 # Each version has seeds of its own, and a repeated stage plays the same ones again.
 first_seed() { echo $(($(version | cksum | cut -d' ' -f1) % 100000 * 10000)); }
 
-# Patch nights: 300 quiet, 300 with a host's death, 300 against plans, 100 with a damaged host.
+# Patch nights: 300 quiet, 300 with a host's death, 300 against plans, 100 with a damaged host; twice 150 of plain reboots.
 stage_nights() {
     local first method count=300
     first=$(first_seed)
@@ -170,6 +170,7 @@ stage_nights() {
         quiet) method=shouldGo ;;
         death) method=shouldRun ;;
         plan) method=shouldDo ;;
+        reboots) method=shouldReboot count=150 ;;
         damage) method=shouldStop count=100 ;;
     esac
     slow_tests -pl core/sim -am -Dtest="NightsTest#$method*" -Dsurefire.failIfNoSpecifiedTests=false \

@@ -3,6 +3,8 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.member.Member;
+import dev.liveset.member.MemberState;
 import dev.liveset.member.Patcher;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.RollingUpdate;
@@ -25,11 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
- * One patch night on the shipped defaults: a {@link RollingUpdate}, or a plain reboot of each host in turn. A hasty
- * operator reboots the next host before the VMs are back.
+ * One night on the shipped defaults: a {@link RollingUpdate}, or plain reboots that no update has ordered. A hasty night
+ * goes on to the next host before the VMs are back, for which it interrupts the update.
  */
 final class Night {
     private static final long SECOND = 1_000_000_000L;
@@ -70,13 +73,14 @@ final class Night {
     private int skipped;
     private int dead = -1;
 
-    Night(long seed) {
+    Night(long seed, boolean usesMaintenance) {
+        this.usesMaintenance = usesMaintenance;
         random = new Random(SimRandom.mix(seed, 93));
         hosts = seed % LARGE_EVERY == 0
                 ? LARGE[(int) (seed / LARGE_EVERY % LARGE.length)]
                 : SMALL[random.nextInt(SMALL.length)];
-        usesMaintenance = random.nextBoolean();
-        isHasty = random.nextBoolean() && !usesMaintenance;
+        boolean unused = random.nextBoolean(); // Keeps the nights that tests name by their seeds.
+        isHasty = random.nextBoolean();
         migrationSeconds = 3 + random.nextInt(10);
         plan = new NightPool(hosts, random);
         kit = TestPool.of(hosts).withSeed(seed).asShipped();
@@ -154,11 +158,12 @@ final class Night {
         kit.run(Duration.ofMinutes(2));
         if (hosts == 2 && !kit.world().host(1 - dead).isOnline()) {
             // FAULTS.md asks for this if the last running host fails while the others are out of the pool.
-            kit.await(kit.hosts()
-                    .get(1 - dead)
-                    .member()
-                    .operations()
-                    .confirmOff(kit.hosts().get(dead).id()));
+            Member last = kit.hosts().get(1 - dead).member();
+            if (last.state() == MemberState.IN_MAINTENANCE) {
+                var unused = last.rejoin(); // It completes only after the confirmation.
+                kit.run(Duration.ofMinutes(2));
+            }
+            kit.await(last.operations().confirmOff(kit.hosts().get(dead).id()));
         }
         kit.run(Duration.ofMinutes(1));
         judge.judgeNightWithDeathOf(dead);
@@ -169,7 +174,9 @@ final class Night {
         List<TestHost> order = IntStream.range(0, patchedHosts())
                 .mapToObj(turn -> kit.hosts().get((first + turn) % hosts))
                 .toList();
-        if (usesMaintenance) {
+        if (usesMaintenance && isHasty) {
+            order.stream().takeWhile(host -> dead < 0).forEach(host -> update(List.of(host.id())));
+        } else if (usesMaintenance) {
             update(order.stream().map(TestHost::id).toList());
         } else {
             order.forEach(host -> rebootPlainly(kit.hosts().indexOf(host)));
@@ -180,6 +187,7 @@ final class Night {
     private void update(List<UUID> order) {
         Patcher patcher =
                 new KitPatcher(kit, host -> {}, host -> reboot(kit.hosts().indexOf(host)));
+        AtomicBoolean isOver = new AtomicBoolean();
         UpdateResult result = RollingUpdate.of(kit.client(), patcher)
                 .hosts(order)
                 .onProgress(news -> {
@@ -188,11 +196,16 @@ final class Night {
                             && news.detail().isEmpty()) {
                         expect(indexOf(news.host().id()));
                         neededSeconds += CHECK_SECONDS;
+                    } else if (isHasty
+                            && news.stage() == UpdateProgress.Stage.RETURNING
+                            && news.detail().isEmpty()) {
+                        interruptOnceOnline(kit.host(news.host().id()), 1 + random.nextInt(30), isOver);
                     }
                 })
                 .run();
+        isOver.set(true);
         kit.note(result.sentence());
-        if (dead < 0 && result.outcome() != UpdateResult.Outcome.DONE) {
+        if (!Thread.interrupted() && dead < 0 && result.outcome() != UpdateResult.Outcome.DONE) {
             boolean lacksRoom = !plan.canEmpty(indexOf(result.left().get(0)), intendedLayout());
             judge.require(lacksRoom, "needless refusal: " + result.sentence());
             skipped++;
@@ -200,6 +213,21 @@ final class Night {
                 update(result.left().subList(1, result.left().size()));
             }
         }
+    }
+
+    /** @param seconds for how long the host must have been online */
+    private void interruptOnceOnline(TestHost host, int seconds, AtomicBoolean isOver) {
+        kit.world().queue().after(SECOND, () -> {
+            if (isOver.get()) {
+                return;
+            } else if (seconds == 0) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+            boolean isOnline =
+                    host.isRunning() && host.member().protectedIncarnation().isPresent();
+            interruptOnceOnline(host, isOnline ? seconds - 1 : seconds, isOver);
+        });
     }
 
     private int indexOf(UUID host) {

@@ -19,12 +19,22 @@ import org.junit.jupiter.api.Test;
 class NightsTest {
     @Test
     void shouldGoThroughAndEndAsItBegan() {
-        play(false);
+        play(true, false, "1-4");
     }
 
     @Test
     void shouldRunEveryProtectedVmThatHasRoomAfterAHostHasDied() {
-        play(true);
+        play(true, true, "1-4");
+    }
+
+    @Test
+    void shouldRebootPlainlyAndEndAsItBegan() {
+        play(false, false, "5-8");
+    }
+
+    @Test
+    void shouldRebootPlainlyAndOutlastAHostsDeath() {
+        play(false, true, "5-8");
     }
 
     @Test
@@ -40,13 +50,13 @@ class NightsTest {
     /** In this night, the master records a migration at the moment at which it leaves. */
     @Test
     void shouldRecordTheLastMigrationOfALeavingMasterOnce() {
-        assertEquals(List.of(), new Night(772070281).play(false).harms());
+        assertEquals(List.of(), new Night(772070281, false).play(false).harms());
     }
 
     /** In this night, a host starts a VM before it has the journal's entry that adds the VM. */
     @Test
     void shouldRecordTheFirstStartOfAVmOnce() {
-        assertEquals(List.of(), new Night(118980016).play(false).harms());
+        assertEquals(List.of(), new Night(118980016, true).play(false).harms());
     }
 
     /** In this night, seven VMs are not back, and the sixth is the only one that must be started by hand. */
@@ -79,15 +89,15 @@ class NightsTest {
         assertTrue(failures.isEmpty(), String.join("\n", failures));
     }
 
-    private static void play(boolean withDeath) {
-        long[] seeds = seeds("1-8");
+    private static void play(boolean isUpdate, boolean withDeath, String usual) {
+        long[] seeds = seeds(usual);
         List<String> failures = new ArrayList<>();
         DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
         long vms = 0;
         long atHome = 0;
         int skipped = 0;
         for (long seed : seeds) {
-            Night.Result night = new Night(seed).play(withDeath);
+            Night.Result night = new Night(seed, isUpdate).play(withDeath);
             if (seeds.length == 1) {
                 night.log().forEach(System.out::println);
             }

@@ -47,8 +47,8 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
     /** What a patch breaks, the words that name it, and how long the pool may take to learn of it. */
     enum Damage {
-        /** Only a VM that returns can show this, so it hits such a host, at once. */
-        ARRIVALS("Host key verification failed", 0),
+        /** The pool can only know this once a migration to the host has failed. */
+        ARRIVALS("Host key verification failed|has refused the migration", 0),
         STARTS("lacks something that it needs to start|fails the start check", 5),
         LISTINGS("Failed to connect socket|hypervisor that does not respond", 40),
         DEATH("no longer online|not responding|not online|No route", 10),
@@ -89,9 +89,9 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
         pool = new NightPool(hosts, random);
         guests = pool.guests().stream().collect(Collectors.toMap(Guest::id, Function.identity()));
         damage = Damage.values()[random.nextInt(Damage.values().length)];
-        delaySeconds = damage == Damage.ARRIVALS || damage.compareTo(Damage.DEATH) < 0 && random.nextBoolean()
-                ? 0
-                : 1 + random.nextInt(300);
+        boolean isAtOnce =
+                damage == Damage.ARRIVALS ? seed % 2 == 0 : damage.compareTo(Damage.DEATH) < 0 && random.nextBoolean();
+        delaySeconds = isAtOnce ? 0 : 1 + random.nextInt(300);
         kit = TestPool.of(hosts).withSeed(seed).asShipped();
         judge = new NightJudge(kit.world(), pool);
     }
@@ -106,7 +106,11 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
     @Override
     public String againstArrivals(int host) {
-        return host == damaged && damage == Damage.ARRIVALS ? "Host key verification failed" : "";
+        if (host != damaged || damage != Damage.ARRIVALS) {
+            return "";
+        }
+        knownNanos = Math.min(knownNanos, now());
+        return "Host key verification failed";
     }
 
     @Override
@@ -271,7 +275,9 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
                 .onProgress(news -> {
                     kit.note(news.toString());
                     int host = indexOf(news.host().id());
-                    if (host != patched && (begins(news, Stage.EMPTYING) || begins(news, Stage.REBOOTING))) {
+                    if (host != patched
+                            && news.stage().compareTo(Stage.RETURNING) < 0
+                            && news.detail().isEmpty()) {
                         judge.require(now() < knownNanos, "goes on: " + news);
                     } else if (host == patched && begins(news, Stage.CHECKING) && delaySeconds > 0) {
                         kit.world().queue().after(delaySeconds * 1_000_000_000L, this::strike);
@@ -299,7 +305,7 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
     private void install(int host, boolean isBad) {
         kit.run(Duration.ofSeconds(random.nextInt(120)));
         boolean hasReturns = pool.guests().stream().anyMatch(guest -> guest.home() == host && guest.migrates());
-        if (isBad && patched < 0 && (hasReturns || damage != Damage.ARRIVALS)) {
+        if (isBad && patched < 0 && (hasReturns || damage != Damage.ARRIVALS || delaySeconds > 0)) {
             patched = host;
             if (delaySeconds == 0) {
                 strike();
@@ -309,7 +315,9 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
 
     private void strike() {
         damaged = patched;
-        knownNanos = now() + damage.noticedSeconds * 1_000_000_000L;
+        if (damage != Damage.ARRIVALS || delaySeconds == 0) {
+            knownNanos = now() + damage.noticedSeconds * 1_000_000_000L;
+        }
         kit.world().log().add(damaged, () -> "# is damaged: " + damage);
         SimHost machine = kit.world().host(damaged);
         if (damage == Damage.DEATH || damage == Damage.CRASH) {
@@ -320,10 +328,9 @@ final class UpdateNight implements InspectingHypervisor.Troubles {
         }
     }
 
-    /** Late damage can also show in the turn of another host, whose VMs then find no place. */
     private void judgeCause(String sentence) {
         if (delaySeconds > 0) {
-            count(damage.words.matcher(sentence).find() ? "lateCauseNamed" : "lateCauseNotNamed");
+            judge.require(damage.words.matcher(sentence).find(), "cause not named: " + sentence);
             return;
         }
         for (Damage other : List.of(Damage.ARRIVALS, Damage.STARTS, Damage.LISTINGS)) {
