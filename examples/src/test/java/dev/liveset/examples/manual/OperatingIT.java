@@ -77,6 +77,7 @@ class OperatingIT {
                 + blocks.get(0).replace("/tmp/pool", directory.resolve("pool").toString()));
         await("liveset status --state-dir alpha", text -> text.contains("3 of 3 hosts online"));
         runEverydayTasks();
+        order(directory.resolve("pool"), "alpha", "ha on"); // The table ends with HA off.
         for (String order : blocks.get(1).lines().toList()) {
             shell.done("cd pool && " + order);
         }

@@ -59,7 +59,7 @@ final class SoakPool implements AutoCloseable {
     /** Where each VM was when the pool last came to rest. */
     final Map<String, String> places = new HashMap<>();
 
-    boolean haOn;
+    boolean haOn = true;
     boolean poolOff;
     /** Null for none. */
     SoakHost inMaintenance;
