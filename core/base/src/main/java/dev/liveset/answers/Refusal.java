@@ -125,6 +125,7 @@ public enum Refusal {
             Reason.NO_ROOM,
             "Some VMs cannot move, so %s stays in the pool: no other host has room for %s, or may run it."
                     + " Make room on other hosts, or shut these VMs down."),
+    NO_ROOM_TO_RETURN(Reason.NO_ROOM, "%s is online, but other VMs take the room of these, which are not back: %s."),
     CANNOT_EVACUATE(Reason.NO_ROOM, "No other host can take %s."),
     /** Begins with XenServer's name for the refusal, which scripts look for. */
     BREAKS_TARGET(Reason.BREAKS_FAILOVER_PLAN, "HA_OPERATION_WOULD_BREAK_FAILOVER_PLAN: %s"),

@@ -38,6 +38,8 @@ final class MoveReasons {
     enum Outlook {
         GIVEN_UP,
         STUCK,
+        /** Other VMs have taken the VM's place on its home. */
+        CROWDED_OUT,
         /** A job of the VM, such as a backup, must end first. */
         BUSY,
         UNDER_WAY
@@ -208,7 +210,7 @@ final class MoveReasons {
     private Delay delay(VmView vm, String state, int host, Cause cause) {
         Code code = switch (cause.outlook) {
             case GIVEN_UP -> Code.VM_RETURN_GIVEN_UP;
-            case STUCK -> Code.VM_MOVE_BLOCKED;
+            case STUCK, CROWDED_OUT -> Code.VM_MOVE_BLOCKED;
             // Only a report is withdrawn when the job ends. The refusal of a migration may be old.
             case BUSY -> evacuee(vm).isBusy() ? Code.VM_MOVE_AWAITS_JOB : Code.VM_MOVE_BLOCKED;
             case UNDER_WAY -> Code.VM_MOVE_PENDING;
@@ -335,7 +337,7 @@ final class MoveReasons {
         }
         long missing = vm.memoryMib() - pool.freeMib(home);
         return new Cause(
-                Outlook.STUCK,
+                Outlook.CROWDED_OUT,
                 missing > 0
                         ? name + " lacks " + missing + " MiB for it"
                         : "a VM of its anti-affinity group is in the way",

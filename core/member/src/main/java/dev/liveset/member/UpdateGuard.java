@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.Words;
+import dev.liveset.observer.Fate;
 import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.settings.UpdateNote;
 import java.util.ArrayList;
@@ -12,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Decides whether a rolling update may go on: no host has failed, and none that it has updated is worse than before. */
@@ -35,7 +36,7 @@ final class UpdateGuard {
         }
     }
 
-    private final ToLongFunction<UUID> incarnations;
+    private final Function<UUID, Fate> fates;
 
     /** The hosts that must stay online, with their incarnations, which are 0 if unknown. */
     private final Map<UUID, Long> expected = new LinkedHashMap<>();
@@ -54,8 +55,8 @@ final class UpdateGuard {
     private final Map<String, String> failedMoves = new HashMap<>();
 
     /** @param resumed the note of the update that this run resumes */
-    UpdateGuard(PoolView view, UpdateNote resumed, ToLongFunction<UUID> incarnations) {
-        this.incarnations = incarnations;
+    UpdateGuard(PoolView view, UpdateNote resumed, Function<UUID, Fate> fates) {
+        this.fates = fates;
         inherited = resumed.done() | (resumed.step() == UpdateNote.Step.UNTOUCHED ? 0 : HostSet.of(resumed.host()));
         inheritedFaults = resumed.faults();
         for (HostView host : view.hosts()) {
@@ -68,7 +69,7 @@ final class UpdateGuard {
     }
 
     void expect(UUID host) {
-        expected.put(host, incarnations.applyAsLong(host));
+        expected.put(host, fates.apply(host).incarnation());
     }
 
     void onTurn(HostView host, PoolView view) {
@@ -107,9 +108,17 @@ final class UpdateGuard {
                                         && vm.whyNotRunning().isEmpty());
     }
 
-    /** Whether a host is silent, and may yet answer. */
+    /** Whether a host is silent, and may yet answer, or may just have restarted. */
     boolean isInDoubt(PoolView view) {
-        return expected(view).stream().anyMatch(host -> host.state() == HostView.State.NOT_RESPONDING);
+        return expected(view).stream()
+                .anyMatch(host -> host.state() == HostView.State.NOT_RESPONDING || isJoining(host));
+    }
+
+    /** A view shows a host that has joined again as online a moment before the pool knows its new incarnation. */
+    private boolean isJoining(HostView host) {
+        return host.state() == HostView.State.ONLINE
+                && expected.get(host.id()) > 0
+                && fates.apply(host.id()).kind() != Fate.Kind.ALIVE;
     }
 
     /** The quick check, for use during a wait. */
@@ -149,7 +158,7 @@ final class UpdateGuard {
 
     private boolean hasRestarted(HostView host) {
         long before = expected.get(host.id());
-        return before > 0 && incarnations.applyAsLong(host.id()) > before;
+        return before > 0 && fates.apply(host.id()).incarnation() > before;
     }
 
     private Optional<String> newFaults(PoolView view) {

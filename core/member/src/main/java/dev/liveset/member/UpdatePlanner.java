@@ -3,6 +3,7 @@ package dev.liveset.member;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.Words;
+import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.settings.UpdateNote;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ final class UpdatePlanner {
                 }
             }
             maintenances = view.isStale() ? List.of() : maintenances(hosts);
-            new UpdateGuard(view, resumed(view, options), any -> 0)
+            new UpdateGuard(view, resumed(view, options), id -> new Fate(id, 0, Fate.Kind.UNKNOWN, ""))
                     .objection(view, ids(hosts))
                     .ifPresent(refusals::add);
         }
@@ -101,6 +102,13 @@ final class UpdatePlanner {
         return note.state() == UpdateNote.State.STOPPED
                 && note.step() != UpdateNote.Step.UNTOUCHED
                 && note.host() == host.index();
+    }
+
+    /** Such a host is not emptied again. */
+    private boolean onlyReturns(HostView host) {
+        return isHalfDone(host)
+                && resumed(view, options).step() == UpdateNote.Step.RETURNING
+                && !host.isInMaintenance();
     }
 
     private boolean takesPart(HostView host) throws InterruptedException {
@@ -150,6 +158,7 @@ final class UpdatePlanner {
                 () -> calls.pool.operations().planMaintenance(ids(hosts), options.anyway, options.force));
         Optional<MaintenancePlan> blocked = plans.stream()
                 .filter(plan -> plan.verdict().status() != CommandResult.Status.DONE)
+                .filter(plan -> !onlyReturns(UpdateCalls.host(plan.host(), view)))
                 .findFirst();
         blocked.ifPresent(
                 plan -> refusals.add(UpdateCalls.host(plan.host(), view).name() + " cannot go into maintenance. "

@@ -5,6 +5,7 @@ import static dev.liveset.member.UpdateCalls.failure;
 
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.member.UpdateProgress.Stage;
 import dev.liveset.member.UpdateResult.Outcome;
 import dev.liveset.recovery.CommandResult;
@@ -124,7 +125,7 @@ final class UpdateRun {
         }
         resumed = UpdatePlanner.resumed(planned, options);
         host = UpdateCalls.host(left.get(0), planned);
-        guard = new UpdateGuard(planned, resumed, this::incarnationOf);
+        guard = new UpdateGuard(planned, resumed, calls.pool::fate);
         while (!left.isEmpty()) {
             host = UpdateCalls.host(left.get(0), planned);
             if (!takeTurn()) {
@@ -159,15 +160,11 @@ final class UpdateRun {
         }
         options.nameHash = resumed.name();
         left.add(host.id());
-        guard = new UpdateGuard(planned, resumed, this::incarnationOf);
+        guard = new UpdateGuard(planned, resumed, calls.pool::fate);
         guard.onTurn(host, planned);
         enter(Stage.RETURNING);
         awaitReturn(CHECK_AFTER_BOOT_SECONDS);
         return result(Outcome.DONE, "The update is done on " + host.name() + ".");
-    }
-
-    private long incarnationOf(UUID id) {
-        return calls.pool.fate(id).incarnation();
     }
 
     /** Returns false if the own host is rebooting. */
@@ -234,7 +231,7 @@ final class UpdateRun {
             requireNoOtherGuests(view, ask(() -> patcher.runningGuests(host)));
         }
         boolean wasOut = isOut;
-        lastIncarnation = calls.isOwn(host.id()) ? incarnationOf(host.id()) : 0;
+        lastIncarnation = calls.isOwn(host.id()) ? calls.pool.fate(host.id()).incarnation() : 0;
         try {
             enter(Stage.EMPTYING);
             if (!view.isStale()) {
@@ -347,7 +344,7 @@ final class UpdateRun {
         while (true) {
             long since = calls.waitedSeconds();
             CommandResult result = follow(request, wait);
-            if (result.status() == CommandResult.Status.DONE) {
+            if (result.status() == CommandResult.Status.DONE || isCrowdedSinceStop(result)) {
                 warn(result.sentence());
                 return;
             } else if (!wait.goesOn(calls.view(), calls.waitedSeconds() - since > LONG_WAIT_SECONDS)) {
@@ -355,6 +352,14 @@ final class UpdateRun {
             }
             calls.pause(1);
         }
+    }
+
+    /** A failover may have filled the host at which the update had stopped. No repair gives that room back. */
+    private boolean isCrowdedSinceStop(CommandResult result) {
+        return stage == Stage.RETURNING
+                && result.reason() == Reason.NO_ROOM
+                && resumed.state() == State.STOPPED
+                && resumed.host() == host.index();
     }
 
     /** Watches the other hosts meanwhile. Asks anew every half hour, in case the request has died with its host. */

@@ -65,6 +65,12 @@ class NightsTest {
         assertEquals(List.of(), new UpdateNight(118980078).play(true).harms());
     }
 
+    /** In this night, the last check falls into the moment at which a crashed host joins again. */
+    @Test
+    void shouldNoticeACrashedHostThatHasOnlyJustJoinedAgain() {
+        assertEquals(List.of(), new UpdateNight(20270088).play(true).harms());
+    }
+
     private static long[] seeds(String usual) {
         String[] range = System.getProperty("liveset.nights", usual).split("-", 2);
         return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))

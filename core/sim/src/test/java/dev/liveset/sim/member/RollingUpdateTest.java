@@ -235,6 +235,44 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    void shouldResumeWithAWarningAlthoughAnUnprotectedVmWasLostOnAnotherHost() {
+        operations().setVm(db, Map.of("protection", "none")).join().orThrow();
+        during.put(
+                "patch h2",
+                () -> pool.play("reset " + pool.hostOf(db).orElseThrow().name()).run(Duration.ofMinutes(2)));
+        assertStops(update().hosts(ids("h2")), "have restarted");
+        List<String> details = new ArrayList<>();
+
+        update().hosts(ids("h2"))
+                .onProgress(news -> details.add(news.detail()))
+                .run()
+                .orThrow();
+
+        assertHas(details.toString(), "VM db is down", "Start it.");
+    }
+
+    @Test
+    void shouldResumeWithAWarningAlthoughOtherVmsHaveFilledTheHost() {
+        operations().admissionControl(false).join().orThrow();
+        during.put("patch h2", () -> {
+            operations()
+                    .add(STRANGER, "big", 65_536, Map.of("hosts", "h2"))
+                    .join()
+                    .orThrow();
+            operations().start(STRANGER).written().join().orThrow();
+        });
+        assertStops(update().hosts(ids("h2")), "not back: db, web", "Move other VMs off h2.");
+        List<String> details = new ArrayList<>();
+
+        update().hosts(ids("h2"))
+                .onProgress(news -> details.add(news.detail()))
+                .run()
+                .orThrow();
+
+        assertHas(details.toString(), "not back: db, web");
+    }
+
+    @Test
     void shouldNotPatchAHostThatHasFailedWhileItWasEmptied() {
         backupEnd = Instant.MAX;
         RollingUpdate update = update().hosts(ids("h2")).onProgress(news -> {
