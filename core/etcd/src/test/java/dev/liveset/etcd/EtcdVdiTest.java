@@ -142,7 +142,7 @@ class EtcdVdiTest {
     void shouldNeverLetAWriteThatWasGivenUpLandBehindALaterOne(TestInfo test) throws Exception {
         byte[] later = filled(BLOCK, 5);
         try (SlowMember slow = SlowMember.before(servers.endpoint(0));
-                EtcdVdi vdi = EtcdVdi.open(behind(test, slow.endpoint()))) {
+                EtcdVdi vdi = servers.open(behind(test, slow.endpoint()))) {
             write(vdi, new byte[BLOCK]);
             slow.holdOneWrite();
             assertThrows(IOException.class, () -> vdi.write(0, ByteBuffer.wrap(filled(BLOCK, 4))));
@@ -157,7 +157,7 @@ class EtcdVdiTest {
     void shouldNoticeThatAWriteHasLandedWhoseAnswerWasLost(TestInfo test) throws Exception {
         byte[] written = filled(BLOCK, 6);
         try (SlowMember slow = SlowMember.before(servers.endpoint(0));
-                EtcdVdi vdi = EtcdVdi.open(behind(test, slow.endpoint(), slow.endpoint()))) {
+                EtcdVdi vdi = servers.open(behind(test, slow.endpoint(), slow.endpoint()))) {
             write(vdi, new byte[BLOCK]);
             slow.loseOneAnswer();
             vdi.write(0, ByteBuffer.wrap(written)); // The second member says that it is there.
