@@ -169,6 +169,7 @@ final class Publisher {
         section.policy = policy;
         section.watchdogTimeoutMillis = arming.timeoutMillis();
         section.machine = machine;
+        section.release = HostSection.THIS_RELEASE;
         section.hostsDigest = hostsDigest;
         section.timingsDigest = timingsDigest;
         section.excludedHosts = HostSet.without(quorum.listed() | vacant, self);

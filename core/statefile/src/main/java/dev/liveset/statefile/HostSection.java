@@ -28,6 +28,12 @@ public final class HostSection {
         int millis(int index);
     }
 
+    /** The {@link #release} that this code writes. */
+    public static final int THIS_RELEASE = 800;
+
+    /** The network flag by which release 0.7.0 recognizes its own sections, and later ones. */
+    public static final int SINCE_0_7 = 1 << 17;
+
     /** The unsigned 32-bit sequence number that xhad uses. */
     public int sequence;
 
@@ -80,6 +86,8 @@ public final class HostSection {
     public int networkSigns;
     /** A number that is very likely unique to the host's machine, or 0 if unknown. */
     public int machine;
+    /** The writer's release, as 10,000 * major + 100 * minor. Releases before 0.8.0 write 0. */
+    public int release;
     /** What has become of earlier incarnations, or null if the writer does not record that. */
     public BootHistory history;
 
@@ -147,6 +155,7 @@ public final class HostSection {
         excludedHosts = other.excludedHosts;
         livesAtMostMillis = other.livesAtMostMillis;
         machine = other.machine;
+        release = other.release;
         history = other.history;
         networkSigns = other.networkSigns;
         hostsDigest = other.hostsDigest;
