@@ -49,7 +49,7 @@ class InvitationTest {
     private JoinRequest request(String name, String publicKey) {
         TestMachine machine = machine(name);
         return new JoinRequest(
-                new Invitation.Terms(UUID.randomUUID(), Instant.EPOCH, 1, List.of("b")),
+                new InvitationTerms(UUID.randomUUID(), Instant.EPOCH, 1, List.of("b")),
                 Arguments.hostConfig(machine.id, name, machine.address),
                 publicKey);
     }
