@@ -41,14 +41,14 @@ public final class PaperViews {
     }
 
     public static Rebalancing rebalancing(PoolView view) {
-        return Placements.of(view.picture()).rebalancing();
+        return Placements.of(((SeenPool) view).picture()).rebalancing();
     }
 
     public static Collection<Integer> placesWithout(PoolView view, int host) {
-        return Placements.of(view.picture()).without(host).values();
+        return Placements.of(((SeenPool) view).picture()).without(host).values();
     }
 
     public static Problem problem(Problem.Code code, String message) {
-        return Problem.of(code, message, "Check it.");
+        return Finding.of(code, message, "Check it.");
     }
 }

@@ -18,8 +18,8 @@ final class BriefFailures {
 
     private BriefFailures() {}
 
-    static List<JournalEntry> toRaise(JournalLog log, PoolView view, long nowMillis) {
-        return view.hosts().stream()
+    static List<JournalEntry> toRaise(JournalLog log, SeenPool view, long nowMillis) {
+        return view.seenHosts().stream()
                 .filter(host -> host.isLive() || host.state() == HostView.State.JOINING)
                 .flatMap(host -> unannounced(log, host, view, nowMillis).stream()
                         .flatMap(failure -> problem(host, failure, view).stream()))
@@ -28,13 +28,13 @@ final class BriefFailures {
     }
 
     /** Returns the host's recent failure, unless an alert has followed it, or is open. */
-    private static Optional<JournalEntry> unannounced(JournalLog log, HostView host, PoolView view, long nowMillis) {
+    private static Optional<JournalEntry> unannounced(JournalLog log, SeenHost host, SeenPool view, long nowMillis) {
         JournalEntry state = log.state("host " + host.id());
         if (state == null || nowMillis - state.recordedMillis() > RECENT_MILLIS) {
             return Optional.empty();
         }
         JournalEntry alert = log.state(
-                ProblemChanges.topic(Problem.of(Code.HOST_FAILED, "", "").about(host.config()), view.observer()));
+                StoredEvent.topic(Finding.of(Code.HOST_FAILED, "", "").about(host.config()), view.observer()));
         if (alert != null && alert.type() == JournalEvent.Type.PROBLEM_RAISED) {
             return Optional.empty();
         }
@@ -58,16 +58,17 @@ final class BriefFailures {
     }
 
     /** A host that lost its power with a pool that was turned off has no cause, and needs no alert. */
-    private static Optional<Problem> problem(HostView host, JournalEntry failure, PoolView view) {
+    private static Optional<Problem> problem(SeenHost host, JournalEntry failure, SeenPool view) {
         return failure.constant(Field.CAUSE, VerdictCode.values())
                 .map(cause -> new HostFailure(host.name(), cause, failure.millis(), ""))
-                .map(known -> Problem.of(
+                .map(known -> Finding.of(
                                 Code.HOST_FAILED,
                                 known.withoutTime() + " It is running again.",
                                 known.isFence()
                                         ? known.advice(view.picture().pool().policy())
                                         : "Check the previous boot's log on " + host.name() + ".")
                         .about(host.config())
-                        .causedBy(known));
+                        .causedBy(known.code(), known.detail())
+                        .withSince(known.atMillis()));
     }
 }

@@ -40,7 +40,7 @@ final class CurrentPool {
         return Stream.concat(supervisor.problems(), thrown.stream()).reduce((first, second) -> first + " " + second);
     }
 
-    CompletableFuture<PoolView> view() {
+    CompletableFuture<SeenPool> view() {
         return tasks.publish(views.take());
     }
 

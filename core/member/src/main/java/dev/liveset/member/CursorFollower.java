@@ -10,13 +10,13 @@ final class CursorFollower implements Journal.Subscription {
     /** A host with too many waiting requests answers at once. */
     private static final long IDLE_NANOS = 250_000_000L;
 
-    private final Journal.Source source;
+    private final JournalSource source;
     private final Background background;
     private final Journal.BatchListener listener;
     private final Retries retries;
     private volatile boolean isClosed;
 
-    CursorFollower(Journal.Source source, Journal.BatchListener listener) {
+    CursorFollower(JournalSource source, Journal.BatchListener listener) {
         this.source = source;
         this.listener = listener;
         background = source.background();
@@ -55,7 +55,7 @@ final class CursorFollower implements Journal.Subscription {
 
     private void deliver(JournalBatch batch) {
         try {
-            listener.onEvents(Journal.events(batch.events()), batch.next().text());
+            listener.onEvents(StoredEvent.of(batch.events()), batch.next().text());
         } catch (Exception | Error e) {
             retries.onThrown("A journal listener threw, and gets the same events again", e);
             later(retries.pauseNanos(), () -> deliver(batch));

@@ -16,12 +16,12 @@ final class DrainProblems {
     private DrainProblems() {}
 
     /** @param drain null if this host has not seen the maintenance begin yet */
-    static Optional<Problem> of(HostView host, MoveReasons reasons, DrainTimes.Drain drain, long nowMillis) {
-        List<String> inTheWay = host.vms().stream()
+    static Optional<Problem> of(SeenHost host, MoveReasons reasons, DrainTimes.Drain drain, long nowMillis) {
+        List<String> inTheWay = host.seenVms().stream()
                 .filter(reasons::isInTheWay)
-                .map(VmView::name)
+                .map(SeenVm::name)
                 .toList();
-        boolean isBusy = host.vms().stream().anyMatch(reasons::isBusy);
+        boolean isBusy = host.seenVms().stream().anyMatch(reasons::isBusy);
         // A host with many VMs may take longer, as long as they keep leaving.
         boolean isOverdue =
                 drain != null && nowMillis - (isBusy ? drain.begunMillis() : drain.progressMillis()) >= OVERDUE_MILLIS;
@@ -44,7 +44,7 @@ final class DrainProblems {
                         + (all.isEmpty() ? " It has no VMs left, but has not left the pool." : "");
             default -> " is entering maintenance, which has to wait.";
         };
-        return Optional.of(Problem.of(
+        return Optional.of(Finding.of(
                         code,
                         host.name() + what + MoveReasons.reasons(shown),
                         (MoveReasons.advice(shown) + " To keep " + host.name()

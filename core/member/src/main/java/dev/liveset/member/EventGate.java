@@ -5,6 +5,7 @@ import dev.liveset.VmId;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
@@ -50,7 +51,7 @@ final class EventGate {
      */
     synchronized boolean advance(JournalLog log, PoolPicture picture, long copiedStamp, long nowMillis) {
         long before = position;
-        for (JournalLog.Positioned next : log.stored(position)) {
+        for (Positioned next : log.stored(position)) {
             // The age is negative after the clock was set back.
             boolean isOverdue = Math.abs(nowMillis - JournalLog.arrivalMillis(next.position())) >= LONGEST_WAIT_MILLIS;
             wait = picture == null || isOverdue ? Wait.NONE : waitOf(next.entry(), log, picture, copiedStamp);
@@ -63,7 +64,7 @@ final class EventGate {
     }
 
     /** Returns those of the events after a reader's position that have passed. */
-    List<JournalEvent> passed(List<JournalEvent> events, long readerPosition) {
+    List<Positioned> passed(List<Positioned> events, long readerPosition) {
         long last = position;
         int count = (int)
                 events.stream().takeWhile(event -> event.position() <= last).count();

@@ -26,7 +26,7 @@ final class FreeSpace {
         return !isLow
                 ? List.of()
                 : List.of(
-                        Problem.of(
+                        Finding.of(
                                 Problem.Code.STATE_DIRECTORY_FULL,
                                 "The disk of this host's state directory " + directory + " is almost full: "
                                         + (freeBytes >> 20) + " MiB are free.",

@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.LivesetException;
 import dev.liveset.member.control.Line;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class JournalPages {
     }
 
     /** @param limit for each reply */
-    static List<JournalEvent> after(Channel host, long position, boolean waits, Duration limit) throws IOException {
+    static List<Positioned> after(Channel host, long position, boolean waits, Duration limit) throws IOException {
         try {
             if (!host.isOlder()) {
                 return pagesAfter(host, position, waits, limit);
@@ -47,20 +48,20 @@ final class JournalPages {
                 throw e;
             }
         }
-        return host.ask(Requests.journal(position, waits), ValueText::events, Channel.deadline(limit));
+        return host.ask(Requests.journal(position, waits), JournalText::entries, Channel.deadline(limit));
     }
 
-    private static List<JournalEvent> pagesAfter(Channel host, long position, boolean waits, Duration limit)
+    private static List<Positioned> pagesAfter(Channel host, long position, boolean waits, Duration limit)
             throws IOException {
-        List<JournalEvent> all = new ArrayList<>();
+        List<Positioned> all = new ArrayList<>();
         boolean hasGap = false;
         for (boolean hasMore = true; hasMore; ) {
             long from = all.isEmpty() ? position : all.get(all.size() - 1).position();
             Line.Builder request =
                     Line.of("journal after").with("position", from).flag("wait", waits && all.isEmpty());
-            Page<JournalEvent> page = host.ask(
+            Page<Positioned> page = host.ask(
                     Requests.call(request),
-                    lines -> new Page<>(ValueText.events(lines), JournalText.more(lines)),
+                    lines -> new Page<>(JournalText.entries(lines), JournalText.more(lines)),
                     Channel.deadline(limit));
             // Each page from the trimmed part of a journal begins with a gap, which does not advance the position.
             boolean beginsWithGap =

@@ -3,12 +3,13 @@ package dev.liveset.member;
 import dev.liveset.member.control.Line;
 import dev.liveset.member.journal.JournalBatch;
 import dev.liveset.member.journal.JournalCursor;
-import dev.liveset.member.journal.JournalLog;
+import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The records with which a client continues to read the journal: a cursor, or the place of the next page. */
+/** The text form of the journal's entries, and of where a client continues: a cursor, or the place of the next page. */
 final class JournalText {
     private static final String CURSOR = "cursor";
     private static final String MORE = "more";
@@ -27,17 +28,28 @@ final class JournalText {
     }
 
     static List<Line> of(JournalBatch batch) {
-        List<Line> lines = new ArrayList<>(ValueText.ofEvents(Journal.events(batch.events())));
+        List<Line> lines = new ArrayList<>(of(batch.events()));
         lines.add(of(batch.next()));
         return lines;
     }
 
     static JournalBatch batch(List<Line> lines) {
-        return new JournalBatch(
-                ValueText.events(lines).stream()
-                        .map(event -> new JournalLog.Positioned(StoredEvent.entryOf(event), event.position()))
-                        .toList(),
-                cursor(lines));
+        return new JournalBatch(entries(lines), cursor(lines));
+    }
+
+    static List<Line> of(List<Positioned> entries) {
+        return entries.stream()
+                .map(one -> Line.of("event")
+                        .with("position", one.position())
+                        .with("entry", one.entry().line())
+                        .build())
+                .toList();
+    }
+
+    static List<Positioned> entries(List<Line> lines) {
+        return ValueText.only("event", lines)
+                .map(line -> new Positioned(JournalEntry.parse(line.required("entry")), line.number("position", 0)))
+                .toList();
     }
 
     static Line more(String from) {

@@ -27,7 +27,7 @@ final class LocalProblems {
 
     private static final int MOST = 100;
 
-    private record Entry(Problem problem, long sinceMillis, long untilMillis) {}
+    private record Entry(Finding problem, long sinceMillis, long untilMillis) {}
 
     private final LongSupplier wallClockMillis;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
@@ -42,15 +42,15 @@ final class LocalProblems {
         if (news instanceof PoolNews.HypervisorSilent silent) {
             set(
                     silent.silent(),
-                    Problem.ofReport(Code.OWN_HYPERVISOR_SILENT, news.sentence(), "Check its service.")
+                    Finding.ofReport(Code.OWN_HYPERVISOR_SILENT, news.sentence(), "Check its service.")
                             .about(here));
         } else if (news instanceof PoolNews.Paused paused) {
-            Problem problem = Problem.of(Code.VM_PAUSED, news.sentence(), "Resume it in the hypervisor, or stop it.");
+            Finding problem = Finding.of(Code.VM_PAUSED, news.sentence(), "Resume it in the hypervisor, or stop it.");
             set(paused.paused(), problem.about(news.vm(), name(news, table)).on(here));
         } else if (news instanceof PoolNews.TwoCopies) {
             add(of(Code.VM_RAN_TWICE, news).about(news.vm(), name(news, table)).on(here));
         } else if (news instanceof PoolNews.HypervisorWarning) {
-            Problem problem = Problem.ofReport(Code.HYPERVISOR_WARNING, news.sentence(), "Check the hypervisor.");
+            Finding problem = Finding.ofReport(Code.HYPERVISOR_WARNING, news.sentence(), "Check the hypervisor.");
             add((news.vm() == null
                             ? problem.about(here)
                             : problem.about(news.vm(), name(news, table)).on(here))
@@ -73,8 +73,8 @@ final class LocalProblems {
         }
     }
 
-    private static Problem of(Code code, PoolNews news) {
-        return Problem.ofReport(code, news.sentence(), "Check the current state of the pool.");
+    private static Finding of(Code code, PoolNews news) {
+        return Finding.ofReport(code, news.sentence(), "Check the current state of the pool.");
     }
 
     private static String name(PoolNews news, PoolTable table) {
@@ -82,7 +82,7 @@ final class LocalProblems {
         return record == null ? news.vm().toString() : record.name();
     }
 
-    private void set(boolean isThere, Problem problem) {
+    private void set(boolean isThere, Finding problem) {
         if (isThere) {
             put(problem, UNTIL_ENDED);
         } else {
@@ -90,7 +90,7 @@ final class LocalProblems {
         }
     }
 
-    private void add(Problem problem) {
+    private void add(Finding problem) {
         boolean mayHaveDamaged = problem.code() == Code.VM_RAN_TWICE || problem.code() == Code.STATEFILE_RESTORED;
         put(problem, wallClockMillis.getAsLong() + (mayHaveDamaged ? DAMAGE_MILLIS : PAST_MILLIS));
     }
@@ -116,7 +116,7 @@ final class LocalProblems {
         entries.values().removeIf(entry -> entry.problem.code() == Code.OWN_MANAGEMENT_UNHEALTHY);
     }
 
-    private void put(Problem problem, long untilMillis) {
+    private void put(Finding problem, long untilMillis) {
         expire();
         Entry former = entries.get(problem.key());
         long since = former == null ? wallClockMillis.getAsLong() : former.sinceMillis;
@@ -138,7 +138,7 @@ final class LocalProblems {
     List<Problem> now() {
         expire();
         return entries.values().stream()
-                .map(entry -> entry.problem.withSince(entry.sinceMillis))
+                .<Problem>map(entry -> entry.problem.withSince(entry.sinceMillis))
                 .toList();
     }
 }

@@ -43,7 +43,7 @@ final class MaintenanceForecast {
     private static final int NOWHERE = PlannerVm.NO_HOST;
     private static final int REASON_BYTES = 400;
 
-    private final PoolView view;
+    private final SeenPool view;
     private final PoolPicture picture;
     private final PoolTable table;
     private final SearchingPlanner planner = new SearchingPlanner();
@@ -63,13 +63,13 @@ final class MaintenanceForecast {
     private List<Integer> forced = List.of();
 
     /** Starts from the layout that the moves under way will leave. */
-    MaintenanceForecast(PoolView view) {
+    MaintenanceForecast(SeenPool view) {
         this.view = view;
         picture = view.picture();
         table = picture.table();
         takenOut = picture.intent().draining() | picture.status().excluded();
         PlannerPool.Builder after = picture.forMoves().toBuilder();
-        for (VmView vm : view.vms()) {
+        for (SeenVm vm : view.seenVms()) {
             VmRecord record = vm.record();
             PlannerVm planned = picture.planned().vm(vm.index());
             int to = MoveStage.of(record).hasPermit() ? record.move().host() : Moves.queuedDestination(record);
@@ -87,7 +87,7 @@ final class MaintenanceForecast {
     }
 
     /** Plans each host in turn. One that cannot be emptied is left as it is. */
-    static List<MaintenancePlan> of(PoolView view, List<Integer> hosts, boolean anyway, boolean force) {
+    static List<MaintenancePlan> of(SeenPool view, List<Integer> hosts, boolean anyway, boolean force) {
         if (view.isStale() || !view.picture().hasDisk() || !view.picture().isSettled()) {
             throw LivesetException.refused(
                     Reason.BUSY,
@@ -135,7 +135,7 @@ final class MaintenanceForecast {
     String whyNoPlace(int host, List<VmRecord> vms) {
         FailoverPlan plan = drain(HostSet.of(host)).plan(planner);
         List<Holdup> all = vms.stream()
-                .flatMap(record -> view.vm(record.vm().uuid()).stream())
+                .flatMap(record -> view.seenVm(record.vm().uuid()).stream())
                 .map(vm -> new Holdup(
                         vm.name(), destinations().whyNoPlace(evacuee(vm, host), vm.index(), plan), List.of()))
                 .toList();
@@ -147,7 +147,7 @@ final class MaintenanceForecast {
                 layout, picture.pool().countedHosts(), takenOut, table::hostAttributes, picture::manifest);
     }
 
-    Evacuee evacuee(VmView vm, int host) {
+    Evacuee evacuee(SeenVm vm, int host) {
         return new Evacuee(
                 vm.record(),
                 destinations().source(host),
@@ -173,7 +173,7 @@ final class MaintenanceForecast {
     private HostDrain drain(long hosts) {
         List<VmPreference> preferences = new ArrayList<>();
         List<HostDrain.Leaver> leavers = new ArrayList<>();
-        for (VmView vm : view.vms()) {
+        for (SeenVm vm : view.seenVms()) {
             PlannerVm planned = layout.vm(vm.index());
             VmPreference own = PlacementRules.preference(vm.record());
             preferences.add(
@@ -190,7 +190,7 @@ final class MaintenanceForecast {
     private MaintenancePlan describe(int host, HostDrain drain, HostDrain.Outcome outcome, boolean isNext) {
         List<Step> steps = new ArrayList<>();
         List<Holdup> inTheWay = new ArrayList<>();
-        for (VmView vm : view.vms()) {
+        for (SeenVm vm : view.seenVms()) {
             int planned = layout.vm(vm.index()).host();
             boolean isLeaver = running.get(vm.index()) && planned == host;
             Optional<Holdup> holdup = vm.hostIndex() == host ? outOfControl(vm) : Optional.empty();
@@ -226,7 +226,7 @@ final class MaintenanceForecast {
     }
 
     /** Finds a VM that the pool can neither move nor stop, whatever its settings. */
-    static Optional<Holdup> outOfControl(VmView vm) {
+    static Optional<Holdup> outOfControl(SeenVm vm) {
         if (vm.isUp() && !vm.record().desiredRunning() && vm.claim().permit().epoch() == 0) {
             return Optional.of(new Holdup(
                     vm.name(),
@@ -243,14 +243,14 @@ final class MaintenanceForecast {
                 : Optional.empty();
     }
 
-    private Optional<Holdup> unableToLeave(VmView vm, int host, FailoverPlan plan) {
+    private Optional<Holdup> unableToLeave(SeenVm vm, int host, FailoverPlan plan) {
         Evacuee evacuee = evacuee(vm, host);
         return evacuee.mayStop() || evacuee.canGo() && plan.hostOf(vm.index()) != NOWHERE
                 ? Optional.empty()
                 : Optional.of(destinations().holdup(evacuee, vm.index(), plan));
     }
 
-    private Step leaving(VmView vm, Evacuee evacuee, int to) {
+    private Step leaving(SeenVm vm, Evacuee evacuee, int to) {
         Action action = to == NOWHERE ? Action.STOP : evacuee.canMigrate() ? Action.MIGRATE : Action.RESTART;
         if (evacuee.isBusy()) {
             String next = switch (action) {
@@ -278,7 +278,7 @@ final class MaintenanceForecast {
         return evacuee.mayStop() ? "if that fails, it is shut down" : "";
     }
 
-    private Step step(VmView vm, Action action, int to, String why) {
+    private Step step(SeenVm vm, Action action, int to, String why) {
         return new Step(
                 vm.id(), action, to == NOWHERE ? null : picture.pool().idOf(to).uuid(), why);
     }
@@ -291,7 +291,7 @@ final class MaintenanceForecast {
             int from = layout.vm(place).host();
             if (plan.hostOf(place) != NOWHERE) {
                 after.set(place, layout.vm(place).on(plan.hostOf(place)));
-                if (!evacuee(view.vms().get(place), from).canMigrate()) {
+                if (!evacuee(view.seenVms().get(place), from).canMigrate()) {
                     homes.remove(place);
                 } else if (picture.returnsVms()) {
                     homes.putIfAbsent(place, from);
@@ -307,7 +307,7 @@ final class MaintenanceForecast {
             after.set(host, layout.host(host).alive(true).enabled(!picture.isCordoned(host)));
         }
         takenOut = HostSet.without(takenOut, host);
-        for (VmView vm : view.vms()) {
+        for (SeenVm vm : view.seenVms()) {
             if (table.waitsForItsHost(vm.record()) && vm.record().isAssignedTo(host)) {
                 running.set(vm.index());
                 after.set(vm.index(), layout.vm(vm.index()).on(host).with(protection(vm)));
@@ -321,7 +321,7 @@ final class MaintenanceForecast {
         }
     }
 
-    private static Protection protection(VmView vm) {
+    private static Protection protection(SeenVm vm) {
         return switch (vm.protection()) {
             case RESTART -> Protection.PROTECTED;
             case BEST_EFFORT -> Protection.BEST_EFFORT;

@@ -30,7 +30,7 @@ final class MeasuredProblems {
                 writeNanos / 1e9,
                 bound / 1e9);
         return Optional.of(
-                Problem.of(Code.STORAGE_SLOW, message, "Check the storage's load and this host's path to it.")
+                Finding.of(Code.STORAGE_SLOW, message, "Check the storage's load and this host's path to it.")
                         .about(pool.host(self)));
     }
 
@@ -57,7 +57,7 @@ final class MeasuredProblems {
         boolean isOne = HostSet.size(lossy) == 1;
         String here = pool.host(self).name();
         String peers = Words.few(pool.names(lossy));
-        return Optional.of(Problem.of(
+        return Optional.of(Finding.of(
                         Code.PACKETS_LOST,
                         "The network loses " + (isOne ? "" : "up to ") + worst + " % of the heartbeats from " + peers
                                 + " to " + here + ".",

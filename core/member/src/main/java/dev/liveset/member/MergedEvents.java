@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,14 +27,14 @@ final class MergedEvents {
      *
      * @param isWhole whether they are that host's whole journal, whose gaps may be from before the listener's time
      */
-    List<JournalEvent> add(List<JournalEvent> events, boolean isWhole) {
-        List<JournalEvent> news = new ArrayList<>();
+    List<Positioned> add(List<Positioned> events, boolean isWhole) {
+        List<Positioned> news = new ArrayList<>();
         boolean hasOldGap = false;
-        for (JournalEvent event : events) {
-            JournalEntry entry = StoredEvent.entryOf(event);
+        for (Positioned event : events) {
+            JournalEntry entry = event.entry();
             long known = stampOfAuthor.getOrDefault(entry.author(), 0L);
             if (entry.author() < 0 && isWhole && event.position() <= firstEnd) {
-                hasOldGap |= event.type() == JournalEvent.Type.GAP;
+                hasOldGap |= entry.type() == JournalEvent.Type.GAP;
             } else if (entry.author() < 0) {
                 news.add(event);
             } else if (entry.stamp() > known) {
@@ -55,8 +56,8 @@ final class MergedEvents {
      * As on a host, a former master's late event must not turn the listener's state back. If two masters have recorded one
      * change, each host shows the entry that it got first.
      */
-    private Optional<JournalEvent> shown(JournalEvent event) {
-        JournalEntry entry = StoredEvent.entryOf(event);
+    private Optional<Positioned> shown(Positioned event) {
+        JournalEntry entry = event.entry();
         JournalEntry state = stateOfTopic.get(entry.topic());
         boolean isLate = state != null && entry.stamp() < state.stamp();
         if (!isLate && !entry.topic().isEmpty()) {
@@ -70,7 +71,7 @@ final class MergedEvents {
                 : Optional.of(isLate ? gap(entry.millis(), event.position()) : event);
     }
 
-    static JournalEvent gap(long millis, long position) {
-        return StoredEvent.of(JournalEntry.of(JournalEvent.Type.GAP, millis, "Some events may be missing."), position);
+    static Positioned gap(long millis, long position) {
+        return new Positioned(JournalEntry.of(JournalEvent.Type.GAP, millis, "Some events may be missing."), position);
     }
 }

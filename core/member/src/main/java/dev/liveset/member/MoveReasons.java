@@ -71,7 +71,7 @@ final class MoveReasons {
     private final Lazy<Occupancy> room;
     private final Lazy<Map<UUID, List<Answer>>> failures = new Lazy<>(this::findFailures);
 
-    MoveReasons(PoolView view) {
+    MoveReasons(SeenPool view) {
         picture = view.picture();
         forecast = new Lazy<>(() -> new MaintenanceForecast(view));
         drain = new Lazy<>(() -> forecast.get().presentDrain());
@@ -116,7 +116,7 @@ final class MoveReasons {
     }
 
     /** Empty for a VM that is where it should be, or does not run. */
-    Optional<Problem> of(VmView vm) {
+    Optional<Problem> of(SeenVm vm) {
         if (!vm.isUp()) {
             return Optional.empty();
         }
@@ -133,8 +133,8 @@ final class MoveReasons {
     }
 
     /** Explains each VM that a host still has. */
-    List<Delay> on(HostView host) {
-        return host.vms().stream()
+    List<Delay> on(SeenHost host) {
+        return host.seenVms().stream()
                 .map(vm -> vm.isUp()
                         ? leaving(vm)
                         : vm.whyNotRunning().map(Delay::of).orElseGet(() -> leaving(vm)))
@@ -142,14 +142,14 @@ final class MoveReasons {
     }
 
     /** Explains a VM that should be running on this host. */
-    Delay awayFrom(VmView vm, int host) {
+    Delay awayFrom(SeenVm vm, int host) {
         return vm.isUp()
                 ? returning(vm, host)
                 : vm.whyNotRunning().map(Delay::of).orElseGet(() -> returning(vm, host));
     }
 
     /** Explains a VM that was to return to this host, but has no home any more. */
-    Delay dropped(VmView vm, int host) {
+    Delay dropped(SeenVm vm, int host) {
         return delay(
                 vm,
                 "is not back on",
@@ -158,22 +158,22 @@ final class MoveReasons {
     }
 
     /** Whether the master has found no way for the VM to leave its host, and may not stop it either. */
-    boolean isInTheWay(VmView vm) {
+    boolean isInTheWay(SeenVm vm) {
         return vm.record().hold().isStuck() && !evacuee(vm).mayStop();
     }
 
     /** Whether the VM's host says that a job of the VM must end first. */
-    boolean isBusy(VmView vm) {
+    boolean isBusy(SeenVm vm) {
         return evacuee(vm).isBusy()
                 || lastFailure(vm).filter(VmBusyException::explains).isPresent();
     }
 
-    private Evacuee evacuee(VmView vm) {
+    private Evacuee evacuee(SeenVm vm) {
         return forecast.get().evacuee(vm, vm.hostIndex());
     }
 
     /** A host whose hypervisor does not respond may hide any other reason. */
-    private Optional<Cause> unreachable(VmView vm) {
+    private Optional<Cause> unreachable(SeenVm vm) {
         int host = vm.hostIndex();
         return picture.fitness(host).unresponsive()
                 ? Optional.of(new Cause(
@@ -187,7 +187,7 @@ final class MoveReasons {
     }
 
     /** A VM that is shut down for its move counts as migrating, even while that shutdown fails. */
-    private Optional<Cause> failingStop(VmView vm) {
+    private Optional<Cause> failingStop(SeenVm vm) {
         int host = vm.hostIndex();
         return picture.error(CallError.ofStop(vm.record().vm()), host)
                 .map(words -> vm.staysUp()
@@ -198,16 +198,16 @@ final class MoveReasons {
                                 "Fix the cause on " + picture.name(host) + "."));
     }
 
-    private Delay leaving(VmView vm) {
+    private Delay leaving(SeenVm vm) {
         Cause cause = unreachable(vm).or(() -> failingStop(vm)).orElseGet(() -> whyNotGone(vm));
         return delay(vm, "has not left", vm.hostIndex(), cause);
     }
 
-    private Delay returning(VmView vm, int home) {
+    private Delay returning(SeenVm vm, int home) {
         return delay(vm, "is not back on", home, whyNotBack(vm, home));
     }
 
-    private Delay delay(VmView vm, String state, int host, Cause cause) {
+    private Delay delay(SeenVm vm, String state, int host, Cause cause) {
         Code code = switch (cause.outlook) {
             case GIVEN_UP -> Code.VM_RETURN_GIVEN_UP;
             case STUCK, CROWDED_OUT -> Code.VM_MOVE_BLOCKED;
@@ -215,7 +215,7 @@ final class MoveReasons {
             case BUSY -> evacuee(vm).isBusy() ? Code.VM_MOVE_AWAITS_JOB : Code.VM_MOVE_BLOCKED;
             case UNDER_WAY -> Code.VM_MOVE_PENDING;
         };
-        Problem problem = Problem.of(
+        Finding problem = Finding.of(
                         code,
                         "VM " + vm.name() + " " + state + " " + picture.name(host) + ": " + cause.why + ".",
                         cause.advice.isEmpty() ? "Remove the cause." : String.join(" ", cause.advice))
@@ -224,7 +224,7 @@ final class MoveReasons {
         return new Delay(problem, cause.advice, cause.outlook);
     }
 
-    private Cause whyNotGone(VmView vm) {
+    private Cause whyNotGone(SeenVm vm) {
         Optional<Holdup> unruly = MaintenanceForecast.outOfControl(vm);
         if (unruly.isPresent()) {
             return new Cause(unruly.get());
@@ -252,7 +252,7 @@ final class MoveReasons {
     }
 
     /** Finds a move that is under way, or only waits for a job. */
-    private Optional<Cause> inProgress(VmView vm) {
+    private Optional<Cause> inProgress(SeenVm vm) {
         VmRecord record = vm.record();
         String busyWith = vm.hostIndex() < 0 ? "" : evacuee(vm).mobility().busyWith();
         if (!vm.isUp()) {
@@ -267,7 +267,7 @@ final class MoveReasons {
         return lastFailure(vm).filter(VmBusyException::explains).map(failure -> busy(words(failure)));
     }
 
-    private Cause whyNotBack(VmView vm, int home) {
+    private Cause whyNotBack(SeenVm vm, int home) {
         VmRecord record = vm.record();
         String name = picture.name(home);
         if (Moves.isReturnGivenUp(record)) {
@@ -306,7 +306,7 @@ final class MoveReasons {
                 .orElseGet(() -> whyNoRoom(vm, home));
     }
 
-    private Cause givenUp(VmView vm, int home, String why, String advice) {
+    private Cause givenUp(SeenVm vm, int home, String why, String advice) {
         return new Cause(
                 Outlook.GIVEN_UP,
                 why
@@ -316,13 +316,13 @@ final class MoveReasons {
                 advice);
     }
 
-    private Optional<Answer> failureOn(int host, VmView vm) {
+    private Optional<Answer> failureOn(int host, SeenVm vm) {
         return failures(vm)
                 .filter(answer -> answer.permit().host() == host && !VmBusyException.explains(answer))
                 .findFirst();
     }
 
-    private Cause whyNoRoom(VmView vm, int home) {
+    private Cause whyNoRoom(SeenVm vm, int home) {
         String name = picture.name(home);
         PlannerPool pool = picture.planned();
         if (Moves.isKeptAway(vm.record())) {
@@ -364,12 +364,12 @@ final class MoveReasons {
         return failure.words().strip().replaceFirst("\\.$", "");
     }
 
-    private Optional<Answer> lastFailure(VmView vm) {
+    private Optional<Answer> lastFailure(SeenVm vm) {
         return failures(vm).findFirst();
     }
 
     /** Newest first. A migration that failed before the VM's present run began says nothing about it. */
-    private Stream<Answer> failures(VmView vm) {
+    private Stream<Answer> failures(SeenVm vm) {
         return failures.get().getOrDefault(vm.id(), List.of()).stream()
                 .filter(answer -> answer.kind() == Answer.Kind.FAILED
                         || vm.claim() != null

@@ -87,7 +87,7 @@ final class Networks {
             }
             boolean isUnbound = HostSet.contains(silent, self);
             String what = isUnbound ? "cannot use its address" : "does not hear " + Words.few(pool.names(silent));
-            problems.add(Problem.of(
+            problems.add(Finding.of(
                             Problem.Code.NETWORK_DOWN,
                             pool.host(self).name() + " " + what + " on heartbeat network " + (network + 1) + " ("
                                     + text(own.get(network)) + "), so it depends on the other network.",

@@ -9,6 +9,7 @@ import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLink;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.support.EventText;
@@ -81,13 +82,13 @@ final class Notices {
      * Returns the failures of a host that the journal lacks: those that no master has seen, as when the whole pool lost
      * power, and causes that became known later.
      */
-    static List<JournalEntry> ofUnrecorded(HostConfig host, List<HostFailure> failures, List<JournalEvent> history) {
+    static List<JournalEntry> ofUnrecorded(HostConfig host, List<HostFailure> failures, List<Positioned> history) {
         return failures.stream()
                 .filter(failure -> failure.code() != VerdictCode.LEFT && failure.code() != VerdictCode.START_REFUSED)
                 .map(failure -> ofFailure(JournalEvent.Type.HOST_NOTICE, host, failure))
                 .filter(notice -> history.stream()
-                        .noneMatch(event ->
-                                event instanceof JournalEvent.HostEvent && isSame(StoredEvent.entryOf(event), notice)))
+                        .noneMatch(event -> isSame(event.entry(), notice)
+                                && StoredEvent.of(event) instanceof JournalEvent.HostEvent))
                 .sorted(Comparator.comparingLong(JournalEntry::millis))
                 .toList();
     }

@@ -21,7 +21,7 @@ final class Obstacles {
     private Obstacles() {}
 
     /** Returns the answer to an order for the VM, unless what is in its way may pass by itself soon. */
-    static Optional<CommandResult> lasting(VmView vm, PoolView view) {
+    static Optional<CommandResult> lasting(SeenVm vm, SeenPool view) {
         return view.isStale()
                 ? Optional.empty()
                 : vm.whyNotRunning()
@@ -30,7 +30,7 @@ final class Obstacles {
     }
 
     /** Returns the answer to an order for the VM whose time is up. */
-    static CommandResult atLimit(VmView vm, PoolView view) {
+    static CommandResult atLimit(SeenVm vm, SeenPool view) {
         Optional<CommandResult> lasting = lasting(vm, view);
         if (lasting.isPresent()) {
             return new CommandResult(Status.UNKNOWN, lasting.get().sentence());
@@ -46,7 +46,7 @@ final class Obstacles {
     }
 
     /** Returns why each VM is still on a host that is being emptied, to follow another sentence; may be empty. */
-    static String ofDrain(int host, PoolView view) {
+    static String ofDrain(int host, SeenPool view) {
         return view.hostAt(host)
                 .filter(shown -> !view.isStale() && shown.isLive() && shown.isTakenOut())
                 .map(shown -> MoveReasons.explain(new MoveReasons(view).on(shown)))
@@ -54,10 +54,10 @@ final class Obstacles {
     }
 
     /** Returns null if the reason may pass by itself soon. */
-    private static CommandResult answer(Problem why, PoolView view) {
+    private static CommandResult answer(Problem why, SeenPool view) {
         return switch (why.code()) {
             case VM_NO_ROOM, VM_NO_ALLOWED_HOST, VM_ANTI_AFFINITY, VM_NEEDS_CLOSED_HOST, VM_NEEDS_ABSENT_HOST ->
-                view.vms().stream().anyMatch(Obstacles::isLeaving)
+                view.seenVms().stream().anyMatch(Obstacles::isLeaving)
                         ? null
                         : new CommandResult(Status.UNKNOWN, Refusal.WAITS_FOR_PLACE.of(text(why)));
             case VM_START_FAILING,
@@ -71,13 +71,13 @@ final class Obstacles {
         };
     }
 
-    private static boolean isLeaving(VmView vm) {
+    private static boolean isLeaving(SeenVm vm) {
         return (vm.state() == VmView.State.STOPPING || vm.state() == VmView.State.MIGRATING)
                 && vm.whyNotRunning().isEmpty();
     }
 
-    private static Optional<Problem> ofHosts(VmView vm, PoolView view, Set<Code> codes) {
-        return view.hosts().stream()
+    private static Optional<Problem> ofHosts(SeenVm vm, SeenPool view, Set<Code> codes) {
+        return view.seenHosts().stream()
                 .filter(host -> dependsOn(vm, host)
                         && (host.state() != HostView.State.ONLINE
                                 || view.picture().fitness(host.index()).unresponsive()))
@@ -88,7 +88,7 @@ final class Obstacles {
     }
 
     /** A VM that no host has seen may be on any host that does not say what it runs. */
-    private static boolean dependsOn(VmView vm, HostView host) {
+    private static boolean dependsOn(SeenVm vm, SeenHost host) {
         return vm.hostIndex() == host.index()
                 || vm.state() == VmView.State.UNKNOWN && (host.isLive() || host.state() == HostView.State.SUSPENDED)
                 || Stream.concat(
@@ -98,7 +98,7 @@ final class Obstacles {
                         .anyMatch(index -> index == host.index());
     }
 
-    private static String state(VmView vm) {
+    private static String state(SeenVm vm) {
         String state = switch (vm.state()) {
             case UNKNOWN -> "in an unknown state";
             default -> "still " + vm.state().name().toLowerCase(Locale.ROOT);

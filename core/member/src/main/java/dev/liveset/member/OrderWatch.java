@@ -22,7 +22,7 @@ final class OrderWatch {
 
     private final Views views;
     private final MemberWorld world;
-    private CompletableFuture<PoolView> view;
+    private CompletableFuture<SeenPool> view;
 
     OrderWatch(Views views, MemberWorld world) {
         this.views = views;
@@ -52,7 +52,7 @@ final class OrderWatch {
         return result.status() != Status.UNKNOWN
                 ? CompletableFuture.completedFuture(result)
                 : ask(
-                        now -> now.vm(vm.uuid())
+                        now -> now.seenVm(vm.uuid())
                                 .filter(any -> now.isOnline())
                                 .map(shown -> Obstacles.atLimit(shown, now))
                                 .orElse(result),
@@ -65,7 +65,7 @@ final class OrderWatch {
     }
 
     /** An answer that is due does not wait long for its explanation. */
-    private <T> CompletableFuture<T> ask(Function<PoolView, T> question, T otherwise) {
+    private <T> CompletableFuture<T> ask(Function<SeenPool, T> question, T otherwise) {
         Tasks tasks = new Tasks(world);
         return tasks.within(tasks.begin(this::sharedView).thenApply(question), FIRST_LOOK_NANOS, otherwise);
     }
@@ -119,8 +119,8 @@ final class OrderWatch {
             world.schedule(0, () -> await(Math.max(NEXT_LOOK_NANOS, soFarNanos)));
         }
 
-        private Optional<CommandResult> verdict(PoolView now) {
-            Optional<CommandResult> verdict = now.vm(vm.uuid()).flatMap(shown -> Obstacles.lasting(shown, now));
+        private Optional<CommandResult> verdict(SeenPool now) {
+            Optional<CommandResult> verdict = now.seenVm(vm.uuid()).flatMap(shown -> Obstacles.lasting(shown, now));
             // A hypervisor may word each failure differently.
             boolean isRepeated = verdict.map(CommandResult::status).equals(lastVerdict.map(CommandResult::status));
             lastVerdict = verdict;
@@ -136,7 +136,7 @@ final class OrderWatch {
         }
     }
 
-    private synchronized CompletableFuture<PoolView> sharedView() {
+    private synchronized CompletableFuture<SeenPool> sharedView() {
         if (view == null) {
             view = views.take();
             var unused = view.whenComplete((taken, failure) -> world.schedule(SHARED_NANOS, this::forgetView));

@@ -47,33 +47,35 @@ final class PlannedWork {
         FAILED
     }
 
-    private final PoolView view;
+    private final SeenPool view;
     private final PoolPicture picture;
     private final Observations.Snapshot seen;
     private final Presence[] presences = new Presence[HostSet.MAX_HOSTS];
-    private final List<HostView> away;
+    private final List<SeenHost> away;
 
     /** The lowest order among the VMs that are not up yet, or have a delay. */
     private final long firstDelayingOrder;
 
-    PlannedWork(PoolView view, Observations.Snapshot seen) {
+    PlannedWork(SeenPool view, Observations.Snapshot seen) {
         this.view = view;
         this.seen = seen;
         picture = view.picture();
-        view.hosts().forEach(host -> presences[host.index()] = judge(host));
-        away = view.hosts().stream().filter(host -> of(host) == Presence.AWAY).toList();
-        firstDelayingOrder = view.vms().stream()
+        view.seenHosts().forEach(host -> presences[host.index()] = judge(host));
+        away = view.seenHosts().stream()
+                .filter(host -> of(host) == Presence.AWAY)
+                .toList();
+        firstDelayingOrder = view.seenVms().stream()
                 .filter(vm -> vm.shouldRun() && (!vm.isUp() || vm.record().startDelayMillis() > 0))
                 .mapToLong(vm -> Integer.toUnsignedLong(vm.order()))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
-    Presence of(HostView host) {
+    Presence of(SeenHost host) {
         return presences[host.index()];
     }
 
-    private Presence judge(HostView host) {
+    private Presence judge(SeenHost host) {
         Observations.Host known = seen.of(host);
         if (host.isLive()) {
             return host.isTakenOut() ? Presence.AWAY : Presence.PRESENT;
@@ -86,9 +88,9 @@ final class PlannedWork {
     }
 
     /** After a night without power, the hosts that were shut down with the pool get time to boot. */
-    private boolean isOverdue(HostView host) {
-        long poolUpSince = view.hosts().stream()
-                .filter(HostView::isLive)
+    private boolean isOverdue(SeenHost host) {
+        long poolUpSince = view.seenHosts().stream()
+                .filter(SeenHost::isLive)
                 .mapToLong(live -> last("host " + live.id(), JournalEvent.Type.HOST_JOINED)
                         .map(JournalEntry::millis)
                         .orElse(seen.of(live).sinceMillis()))
@@ -96,16 +98,16 @@ final class PlannedWork {
                 .orElse(0);
         boolean mayBeBooting = !host.isInMaintenance()
                 && seen.nowMillis() - poolUpSince < LONGEST_BOOT_MILLIS
-                && !isOpen(Problem.of(Code.HOST_OVERDUE, "", "").about(host.config()));
+                && !isOpen(Finding.of(Code.HOST_OVERDUE, "", "").about(host.config()));
         return !mayBeBooting && seen.nowMillis() - leftMillis(host) >= LONGEST_ABSENCE_MILLIS;
     }
 
     /** Returns when a host that is out as ordered has left. The journal's time outlasts this process. */
-    long leftMillis(HostView host) {
+    long leftMillis(SeenHost host) {
         return departure(host).map(JournalEntry::millis).orElse(seen.of(host).sinceMillis());
     }
 
-    private Optional<JournalEntry> departure(HostView host) {
+    private Optional<JournalEntry> departure(SeenHost host) {
         return last("host " + host.id(), JournalEvent.Type.HOST_LEFT, JournalEvent.Type.HOST_MAINTENANCE);
     }
 
@@ -117,33 +119,33 @@ final class PlannedWork {
 
     /** Marks a dated problem if it only follows from planned work. An alert that was raised stays one to its end. */
     Problem mark(Problem problem) {
-        return explains(problem) && !isOpen(problem) ? problem.asPlanned() : problem;
+        return explains(problem) && !isOpen(problem) ? ((Finding) problem).asPlanned() : problem;
     }
 
     private boolean isOpen(Problem problem) {
-        return seen.past().states().containsKey(ProblemChanges.topic(problem, view.observer()));
+        return seen.past().states().containsKey(StoredEvent.topic(problem, view.observer()));
     }
 
     private boolean explains(Problem problem) {
         boolean isOfAwayHost =
-                problem.host().flatMap(view::host).filter(away::contains).isPresent();
+                problem.host().flatMap(view::seenHost).filter(away::contains).isPresent();
         return switch (problem.code()) {
             case HOST_SUSPENDED -> isOfAwayHost;
             case HOST_JOINING -> isOfAwayHost && ageMillis(problem) < LONGEST_JOIN_MILLIS;
             // A VM ran on while its host was suspended, and that host is coming back.
             case VM_STATE_UNKNOWN ->
                 isOfAwayHost
-                        && !problem.host().flatMap(view::host).orElseThrow().isLive()
+                        && !problem.host().flatMap(view::seenHost).orElseThrow().isLive()
                         && ageMillis(problem) < LONGEST_JOIN_MILLIS;
             case NO_MASTER -> explainsElection() && ageMillis(problem) < LONGEST_ELECTION_MILLIS;
             case OVERCOMMITTED -> explainsShortfall();
             // The risk is there whenever a host is out. One that is overdue has an alert of its own.
             case OUTAGE_NOT_TOLERATED ->
-                view.hosts().stream()
+                view.seenHosts().stream()
                         .allMatch(host -> of(host) != Presence.FAILED || host.state() == HostView.State.JOINING);
             default ->
                 problem.vm()
-                        .flatMap(view::vm)
+                        .flatMap(view::seenVm)
                         .filter(vm -> ageMillis(problem) < patienceMillis(vm, problem.code()))
                         .isPresent();
         };
@@ -157,7 +159,7 @@ final class PlannedWork {
     /** While every host works, a master has stepped down itself: to leave, for an upgrade, or for a change of the pool. */
     private boolean explainsElection() {
         return (view.hasStatefileAccess() || seen.awaitsFirstRead(picture.status()))
-                && view.hosts().stream()
+                && view.seenHosts().stream()
                         .noneMatch(
                                 host -> of(host) == Presence.FAILED || host.state() == HostView.State.NOT_RESPONDING);
     }
@@ -169,14 +171,14 @@ final class PlannedWork {
         }
         PlannerPool now = picture.forMoves();
         PlannerPool.Builder back = now.toBuilder();
-        List<VmView> migrating = view.vms().stream()
+        List<SeenVm> migrating = view.seenVms().stream()
                 .filter(vm -> vm.state() == VmView.State.MIGRATING)
                 .toList();
         // Such a VM takes memory on two hosts, and may be making room. It explains no shortfall that remains without
         // it.
         migrating.forEach(vm ->
                 back.set(vm.index(), now.vm(vm.index()).on(PlannerVm.NO_HOST).with(Protection.UNPROTECTED)));
-        for (HostView host : away) {
+        for (SeenHost host : away) {
             if (picture.memoryMib(host.index()) <= 0) {
                 return true; // It does not say how much it will offer.
             }
@@ -193,7 +195,7 @@ final class PlannedWork {
     /** Plans the migrations back to the hosts that are away, or have returned within the hour. */
     private List<Homecoming.Move> returnsIn(PlannerPool pool, SearchingPlanner planner) {
         SortedMap<Integer, Integer> homes = new TreeMap<>();
-        for (VmView vm : view.vms()) {
+        for (SeenVm vm : view.seenVms()) {
             int home = Moves.home(vm.record());
             boolean isAwaited = home >= 0
                     && view.hostAt(home)
@@ -209,7 +211,7 @@ final class PlannedWork {
     }
 
     /** Returns for how long planned work explains that a VM is down for this reason. */
-    private long patienceMillis(VmView vm, Code reason) {
+    private long patienceMillis(SeenVm vm, Code reason) {
         boolean isWaiting = reason == Code.VM_WAITING;
         if (!(isWaiting || WITHOUT_PLACE.contains(reason)) || !isOrderedToStart(vm)) {
             return 0;
@@ -222,7 +224,7 @@ final class PlannedWork {
     }
 
     /** Whether a VM that should run is down because of an order, and not because it or its host has failed. */
-    private boolean isOrderedToStart(VmView vm) {
+    private boolean isOrderedToStart(SeenVm vm) {
         String topic = "vm " + vm.id();
         VmRecord.Hold hold = vm.record().hold();
         if (!vm.shouldRun() || last(topic, JournalEvent.Type.VM_LOST).isPresent()) {
@@ -238,7 +240,7 @@ final class PlannedWork {
     }
 
     /** Whether a VM that should run is not known to do so only because of planned work. */
-    boolean explains(VmView vm) {
+    boolean explains(SeenVm vm) {
         return vm.whyNotRunning()
                 .map(why -> why.code() == Code.VM_ON_SUSPENDED_HOST
                         ? vm.host().filter(away::contains).isPresent()

@@ -2,8 +2,8 @@ package dev.liveset.member;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.member.control.Line;
+import dev.liveset.member.journal.JournalCursor;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Tells one pool from another (FORMATS.md, "Client requests"). Each part is empty while it is unknown: a host may not have
@@ -19,9 +19,7 @@ record PoolIdentity(String name, String generation) {
 
     /** @param pool null if the host has not found it yet */
     static PoolIdentity of(PoolConfig pool) {
-        return pool == null
-                ? UNKNOWN
-                : new PoolIdentity(pool.name(), pool.generation().value().toLowerCase(Locale.ROOT));
+        return pool == null ? UNKNOWN : new PoolIdentity(pool.name(), JournalCursor.generationOf(pool));
     }
 
     /** Whether a call says which pool it is for. Its client also knows the record that names the host's. */

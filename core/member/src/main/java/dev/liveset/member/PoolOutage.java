@@ -5,6 +5,7 @@ import dev.liveset.HostSet;
 import dev.liveset.Words;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.recovery.Manifest;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -24,8 +25,6 @@ import java.util.stream.Stream;
  * @param stay this host's present stay in the pool, which has ended the outage
  */
 record PoolOutage(long fromMillis, Attendance.Stay stay) {
-    /** The outage is over when it is found, so it is a problem only for a moment. */
-    private static final long SHOWN_MILLIS = 60_000;
 
     private static final long MINUTE_MILLIS = 60_000;
     private static final long DAY_MILLIS = 86_400_000;
@@ -70,11 +69,11 @@ record PoolOutage(long fromMillis, Attendance.Stay stay) {
      * @param history has what the members say of their own failures
      */
     static Optional<PoolOutage> find(
-            Map<String, JournalEntry> states, List<JournalEvent> history, PoolPicture picture, Attendance.Stay stay) {
+            Map<String, JournalEntry> states, List<Positioned> history, PoolPicture picture, Attendance.Stay stay) {
         List<JournalEntry> ownWords = picture.hosts().stream()
                 .flatMap(host -> join(states::get, picture, host).stream())
                 .flatMap(joined ->
-                        history.stream().map(StoredEvent::entryOf).filter(entry -> isFailureAfter(entry, joined)))
+                        history.stream().map(Positioned::entry).filter(entry -> isFailureAfter(entry, joined)))
                 .toList();
         boolean isAnyLost = picture.hosts().stream()
                 .anyMatch(host -> join(states::get, picture, host).isPresent()
@@ -136,7 +135,7 @@ record PoolOutage(long fromMillis, Attendance.Stay stay) {
                 ? "until "
                 : "for up to " + roundedUp(untilMillis() - fromMillis) + ", between "
                         + TIME.format(Instant.ofEpochMilli(fromMillis)) + " and ";
-        return Problem.of(
+        return Finding.of(
                         Problem.Code.POOL_WAS_DOWN,
                         "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis()))
                                 + " UTC by the hosts' clocks.",
@@ -149,14 +148,5 @@ record PoolOutage(long fromMillis, Attendance.Stay stay) {
     private static String roundedUp(long millis) {
         long unit = millis <= 2 * MINUTE_MILLIS ? 1_000 : millis <= 2 * DAY_MILLIS ? MINUTE_MILLIS : DAY_MILLIS;
         return Words.duration(millis + unit - 1);
-    }
-
-    /** Returns the outages that a view still shows. */
-    static List<Problem> recent(Map<String, JournalEntry> states, long nowMillis) {
-        return states.values().stream()
-                .filter(state -> state.get(Field.CODE).equals(Problem.Code.POOL_WAS_DOWN.name())
-                        && Math.abs(nowMillis - state.millis()) < SHOWN_MILLIS)
-                .map(StoredEvent::problemIn)
-                .toList();
     }
 }

@@ -36,20 +36,20 @@ final class ProblemTimes {
 
     /** @param states the journal's newest entry of each topic */
     synchronized Problem date(Problem problem, UUID self, Map<String, JournalEntry> states, long nowMillis) {
-        JournalEntry open = states.get(ProblemChanges.topic(problem, self));
+        JournalEntry open = states.get(StoredEvent.topic(problem, self));
         if (open != null && !(problem.isLocal() && problem.since().isPresent())) {
-            return problem.withSince(StoredEvent.problemIn(open)
+            return problem.withSince(Instant.ofEpochMilli(StoredEvent.problemIn(open)
                     .since()
                     .map(Instant::toEpochMilli)
-                    .orElse(nowMillis));
+                    .orElse(nowMillis)));
         }
-        return problem.withSince(cause(problem, states)
+        return problem.withSince(Instant.ofEpochMilli(cause(problem, states)
                 .map(JournalEntry::millis)
                 .or(() -> problem.since().map(Instant::toEpochMilli))
                 .or(() -> Optional.ofNullable(seen.get(problem.key()))
                         .filter(last -> nowMillis - last.lastMillis <= UNBROKEN_MILLIS)
                         .map(Seen::sinceMillis))
-                .orElse(nowMillis));
+                .orElse(nowMillis)));
     }
 
     /** Returns the event with which a host or a VM went down. */

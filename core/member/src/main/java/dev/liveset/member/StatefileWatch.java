@@ -55,7 +55,7 @@ final class StatefileWatch {
                 .map(disk -> disk.failure(now, Math.max(HANGS_NANOS, 3 * usualNanos)))
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
-                .ifPresent(reason -> problems.add(Problem.of(
+                .ifPresent(reason -> problems.add(Finding.of(
                         Problem.Code.STORAGE_FAILING,
                         "This host cannot access the statefile: " + reason + ".",
                         "Check the storage and this host's path to it. If the mount is stale, mount it again.")));
@@ -64,7 +64,7 @@ final class StatefileWatch {
                 .filter(warning -> !warning.isEmpty())
                 .findFirst()
                 .ifPresent(warning ->
-                        problems.add(Problem.ofReport(Problem.Code.STORAGE_WARNING, warning, "Check the storage.")));
+                        problems.add(Finding.ofReport(Problem.Code.STORAGE_WARNING, warning, "Check the storage.")));
         return problems;
     }
 

@@ -39,8 +39,8 @@ final class UpdateCalls {
         return new LivesetException(LivesetException.Code.INVALID_LOCALHOST_STATE, sentence);
     }
 
-    static HostView host(UUID id, PoolView view) {
-        return view.host(id).orElseThrow(() -> failure("The pool has no host " + id + "."));
+    static SeenHost host(UUID id, PoolView view) {
+        return ((SeenPool) view).seenHost(id).orElseThrow(() -> failure("The pool has no host " + id + "."));
     }
 
     /** Calls the application's {@link Patcher}. */
@@ -57,7 +57,7 @@ final class UpdateCalls {
     }
 
     Background background() {
-        return pool.journal().source().background();
+        return ((JournalSource) pool.journal()).background();
     }
 
     /** Known from the first view on. */
@@ -90,8 +90,8 @@ final class UpdateCalls {
     }
 
     /** Returns a current view, or the stale one of the own host in maintenance. */
-    PoolView view() throws InterruptedException {
-        PoolView view = repeat(pool::view, VIEW_SECONDS, seen -> !seen.isStale() || isOwnAndOut(seen));
+    SeenPool view() throws InterruptedException {
+        SeenPool view = (SeenPool) repeat(pool::view, VIEW_SECONDS, seen -> !seen.isStale() || isOwnAndOut(seen));
         if (view.isStale() && !isOwnAndOut(view)) {
             throw failure("The pool cannot be seen. " + view.whyStale().orElseThrow());
         }
@@ -111,9 +111,9 @@ final class UpdateCalls {
     }
 
     /** Takes views until one is as wanted, or the time is up. Returns the last. */
-    PoolView viewUntil(int seconds, Predicate<PoolView> isWanted) throws InterruptedException {
+    SeenPool viewUntil(int seconds, Predicate<SeenPool> isWanted) throws InterruptedException {
         long end = waitedSeconds + seconds;
-        PoolView view = view();
+        SeenPool view = view();
         while (!isWanted.test(view) && waitedSeconds < end) {
             pause(1);
             view = view();

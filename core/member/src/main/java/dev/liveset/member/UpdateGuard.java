@@ -49,17 +49,17 @@ final class UpdateGuard {
     private final int inheritedFaults;
 
     /** The host whose turn it is, as it was when the turn began. */
-    private HostView source;
+    private SeenHost source;
 
     /** The migrations that have failed in this turn. The host forgets one as soon as another attempt succeeds. */
     private final Map<String, String> failedMoves = new HashMap<>();
 
     /** @param resumed the note of the update that this run resumes */
-    UpdateGuard(PoolView view, UpdateNote resumed, Function<UUID, Fate> fates) {
+    UpdateGuard(SeenPool view, UpdateNote resumed, Function<UUID, Fate> fates) {
         this.fates = fates;
         inherited = resumed.done() | (resumed.step() == UpdateNote.Step.UNTOUCHED ? 0 : HostSet.of(resumed.host()));
         inheritedFaults = resumed.faults();
-        for (HostView host : view.hosts()) {
+        for (SeenHost host : view.seenHosts()) {
             boolean isDone = HostSet.contains(resumed.done(), host.index());
             boolean isCurrent = !isDone && HostSet.contains(inherited, host.index());
             if (!isCurrent && !host.isInMaintenance() && (isDone || host.isLive() && !host.isTakenOut())) {
@@ -72,7 +72,7 @@ final class UpdateGuard {
         expected.put(host, fates.apply(host).incarnation());
     }
 
-    void onTurn(HostView host, PoolView view) {
+    void onTurn(SeenHost host, SeenPool view) {
         expected.remove(host.id());
         source = host;
         failedMoves.clear();
@@ -81,11 +81,11 @@ final class UpdateGuard {
                     host.id(),
                     new Baseline(
                             Set.copyOf(faults(host, view)),
-                            view.vms().stream().map(VmView::id).collect(Collectors.toSet())));
+                            view.seenVms().stream().map(SeenVm::id).collect(Collectors.toSet())));
         }
     }
 
-    void onLook(PoolView view) {
+    void onLook(SeenPool view) {
         Map<String, String> now =
                 new HashMap<>(UpdateCalls.host(source.id(), view).facts().failedMoves());
         now.entrySet().removeAll(source.facts().failedMoves().entrySet());
@@ -100,39 +100,39 @@ final class UpdateGuard {
     }
 
     /** Whether something is open that ends within seconds. A VM that keeps failing looks sound during each attempt. */
-    static boolean isUnsettled(PoolView view) {
+    static boolean isUnsettled(SeenPool view) {
         return !view.isStale()
-                && view.vms().stream()
+                && view.seenVms().stream()
                         .anyMatch(vm -> vm.state() == VmView.State.UNKNOWN
                                 || vm.state() == VmView.State.STARTING
                                         && vm.whyNotRunning().isEmpty());
     }
 
     /** Whether a host is silent, and may yet answer, or may just have restarted. */
-    boolean isInDoubt(PoolView view) {
+    boolean isInDoubt(SeenPool view) {
         return expected(view).stream()
                 .anyMatch(host -> host.state() == HostView.State.NOT_RESPONDING || isJoining(host));
     }
 
     /** A view shows a host that has joined again as online a moment before the pool knows its new incarnation. */
-    private boolean isJoining(HostView host) {
+    private boolean isJoining(SeenHost host) {
         return host.state() == HostView.State.ONLINE
                 && expected.get(host.id()) > 0
                 && fates.apply(host.id()).kind() != Fate.Kind.ALIVE;
     }
 
     /** The quick check, for use during a wait. */
-    Optional<String> lostHosts(PoolView view) {
+    Optional<String> lostHosts(SeenPool view) {
         return hosts(view, "are no longer online", host -> !host.isLive() || host.isTakenOut());
     }
 
     /** Finds a host that was back before any view showed it as lost. This asks the pool once for each host. */
-    Optional<String> restartedHosts(PoolView view) {
+    Optional<String> restartedHosts(SeenPool view) {
         return hosts(view, "have restarted during the update", this::hasRestarted);
     }
 
     /** @param left the hosts whose return the update would still wait for */
-    Optional<String> objection(PoolView view, List<UUID> left) {
+    Optional<String> objection(SeenPool view, List<UUID> left) {
         return lostHosts(view)
                 .or(() -> hosts(view, "are not responding", host -> host.state() != HostView.State.ONLINE))
                 .or(() -> restartedHosts(view))
@@ -140,32 +140,32 @@ final class UpdateGuard {
                 .or(() -> failingVms(view, left));
     }
 
-    private List<HostView> expected(PoolView view) {
+    private List<SeenHost> expected(SeenPool view) {
         return view.isStale()
                 ? List.of()
-                : view.hosts().stream()
+                : view.seenHosts().stream()
                         .filter(host -> expected.containsKey(host.id()))
                         .toList();
     }
 
-    private Optional<String> hosts(PoolView view, String what, Predicate<HostView> hasFailed) {
+    private Optional<String> hosts(SeenPool view, String what, Predicate<SeenHost> hasFailed) {
         List<String> names =
-                expected(view).stream().filter(hasFailed).map(HostView::name).toList();
+                expected(view).stream().filter(hasFailed).map(SeenHost::name).toList();
         return names.isEmpty()
                 ? Optional.empty()
                 : Optional.of("These hosts " + what + ": " + Words.few(names) + ". Find out why before you resume.");
     }
 
-    private boolean hasRestarted(HostView host) {
+    private boolean hasRestarted(SeenHost host) {
         long before = expected.get(host.id());
         return before > 0 && fates.apply(host.id()).incarnation() > before;
     }
 
-    private Optional<String> newFaults(PoolView view) {
+    private Optional<String> newFaults(SeenPool view) {
         List<String> found = new ArrayList<>();
         List<String> ofEarlierRuns = new ArrayList<>();
         int count = 0;
-        for (HostView host : expected(view)) {
+        for (SeenHost host : expected(view)) {
             Baseline before = baselines.get(host.id());
             if (before != null) {
                 describe(host, faults(host, view).stream().filter(before::lacks).toList(), view, found);
@@ -181,16 +181,16 @@ final class UpdateGuard {
                 : Optional.of("Since its update, " + String.join("; ", found) + ". Repair that before you resume.");
     }
 
-    private static void describe(HostView host, List<Fault> faults, PoolView view, List<String> clauses) {
+    private static void describe(SeenHost host, List<Fault> faults, SeenPool view, List<String> clauses) {
         Map<String, List<String>> byKind = new LinkedHashMap<>();
         for (Fault fault : faults) {
             List<String> vms = byKind.computeIfAbsent(fault.what, any -> new ArrayList<>());
-            Optional.ofNullable(fault.vm).flatMap(view::vm).ifPresent(vm -> vms.add(vm.name()));
+            Optional.ofNullable(fault.vm).flatMap(view::seenVm).ifPresent(vm -> vms.add(vm.name()));
         }
         byKind.forEach((what, vms) -> clauses.add((host.name() + " " + what + " " + Words.few(vms)).strip()));
     }
 
-    private List<Fault> faults(HostView host, PoolView view) {
+    private List<Fault> faults(SeenHost host, SeenPool view) {
         List<Fault> faults = new ArrayList<>();
         if (host.isDegraded()) {
             faults.add(new Fault("fails its health check", null));
@@ -200,7 +200,7 @@ final class UpdateGuard {
                         && problem.host().equals(Optional.of(host.id())))) {
             faults.add(new Fault("has a hypervisor that does not respond", null));
         }
-        for (VmView vm : view.vms()) {
+        for (SeenVm vm : view.seenVms()) {
             if (vm.unfitHosts().contains(host)) {
                 faults.add(new Fault("fails the start check of", vm.id()));
             }
@@ -215,7 +215,7 @@ final class UpdateGuard {
     }
 
     /** The failure was not the VM's own if that has migrated to a third host since. */
-    private boolean hasRefused(HostView host, VmView vm) {
+    private boolean hasRefused(SeenHost host, SeenVm vm) {
         return Integer.toString(host.index()).equals(failedMoves.get(vm.id().toString()))
                 && OnMaintenance.of(vm.record()) == OnMaintenance.MIGRATE
                 && vm.isUp()
@@ -223,13 +223,13 @@ final class UpdateGuard {
                 && vm.hostIndex() != source.index();
     }
 
-    private static Optional<String> failingVms(PoolView view, List<UUID> hosts) {
-        List<String> names = view.vms().stream()
+    private static Optional<String> failingVms(SeenPool view, List<UUID> hosts) {
+        List<String> names = view.seenVms().stream()
                 .filter(vm -> !view.isStale()
                         && vm.shouldRun()
                         && isDownFor(vm, FAILED_STARTS)
                         && vm.allowedHosts().stream().map(HostView::id).anyMatch(hosts::contains))
-                .map(VmView::name)
+                .map(SeenVm::name)
                 .toList();
         return names.isEmpty()
                 ? Optional.empty()
@@ -237,7 +237,7 @@ final class UpdateGuard {
                         + Words.few(names) + ". Repair them, or stop them.");
     }
 
-    private static boolean isDownFor(VmView vm, Set<Problem.Code> reasons) {
+    private static boolean isDownFor(SeenVm vm, Set<Problem.Code> reasons) {
         return vm.whyNotRunning().filter(why -> reasons.contains(why.code())).isPresent();
     }
 }

@@ -29,7 +29,7 @@ final class UpdateLease {
     }
 
     static void forget(UpdateCalls calls) throws InterruptedException {
-        PoolView view = calls.view();
+        SeenPool view = calls.view();
         if (view.isStale()) {
             throw UpdateCalls.failure("This host is in maintenance, and does not see the pool. Use another host.");
         } else if (view.update().isPresent()) {
@@ -74,11 +74,11 @@ final class UpdateLease {
         return why;
     }
 
-    private static boolean isHeld(UpdateNote note, PoolView view) {
+    private static boolean isHeld(UpdateNote note, SeenPool view) {
         return view.updateNote().run() == 0 || note.mayReplace(view.updateNote());
     }
 
-    private static void requireHeld(UpdateNote note, PoolView view) {
+    private static void requireHeld(UpdateNote note, SeenPool view) {
         if (!isHeld(note, view)) {
             throw UpdateCalls.failure("Another update has taken over, or the pool was told to forget this one.");
         }

@@ -26,7 +26,7 @@ final class UpdatePlanner {
     private final List<String> remarks = new ArrayList<>();
     private final List<String> refusals = new ArrayList<>();
     private final Map<UUID, List<String>> otherGuests = new HashMap<>();
-    private PoolView view;
+    private SeenPool view;
 
     UpdatePlanner(UpdateCalls calls, Patcher patcher, UpdateOptions options) {
         this.calls = calls;
@@ -35,28 +35,28 @@ final class UpdatePlanner {
     }
 
     /** Returns the note of the stopped update that one with these options resumes, if there is any. */
-    static UpdateNote resumed(PoolView view, UpdateOptions options) {
+    static UpdateNote resumed(SeenPool view, UpdateOptions options) {
         UpdateNote note = view.updateNote();
         return note.state() == UpdateNote.State.STOPPED && note.name() == options.nameInNote() ? note : UpdateNote.NONE;
     }
 
     /** Names the running guests that the pool does not manage. Its own record of them ends when the host leaves. */
-    static List<String> otherGuests(HostView host, PoolView view, Map<UUID, String> running) {
+    static List<String> otherGuests(SeenHost host, SeenPool view, Map<UUID, String> running) {
         Map<UUID, String> guests = new LinkedHashMap<>();
         host.facts().otherGuests().forEach(id -> guests.put(id, id.toString()));
         guests.putAll(running);
-        guests.keySet().removeIf(id -> view.vm(id).isPresent());
+        guests.keySet().removeIf(id -> view.seenVm(id).isPresent());
         return List.copyOf(guests.values());
     }
 
-    static String guestsInTheWay(HostView host, List<String> guests) {
+    static String guestsInTheWay(SeenHost host, List<String> guests) {
         return "A reboot of " + host.name() + " would take down guests outside the pool: " + Words.few(guests)
                 + ". Protect them, shut them down, or let the update stop them.";
     }
 
     UpdatePlan plan() throws InterruptedException {
         view = calls.viewUntil(SETTLE_SECONDS, seen -> !UpdateGuard.isUnsettled(seen));
-        List<HostView> hosts = new ArrayList<>();
+        List<SeenHost> hosts = new ArrayList<>();
         List<MaintenancePlan> maintenances = List.of();
         if (view.isStale() && !options.hosts.equals(List.of(view.observer()))) {
             refusals.add(UpdateCalls.host(view.observer(), view).name()
@@ -70,7 +70,7 @@ final class UpdatePlanner {
                                     + " update only that host from there, or bring it back."
                             : "If it was killed, the pool notices that within five minutes."));
         } else {
-            for (HostView host : candidates()) {
+            for (SeenHost host : candidates()) {
                 if (takesPart(host)) {
                     hosts.add(host);
                 }
@@ -83,21 +83,21 @@ final class UpdatePlanner {
         return new UpdatePlan(view, ids(hosts), maintenances, otherGuests, remarks, refusals);
     }
 
-    private static List<UUID> ids(List<HostView> hosts) {
-        return hosts.stream().map(HostView::id).toList();
+    private static List<UUID> ids(List<SeenHost> hosts) {
+        return hosts.stream().map(SeenHost::id).toList();
     }
 
-    private List<HostView> candidates() {
-        Stream<HostView> hosts = options.hosts.isEmpty()
-                ? view.hosts().stream()
+    private List<SeenHost> candidates() {
+        Stream<SeenHost> hosts = options.hosts.isEmpty()
+                ? view.seenHosts().stream()
                 : options.hosts.stream().map(id -> UpdateCalls.host(id, view));
-        return hosts.sorted(Comparator.comparing((HostView host) -> calls.isOwn(host.id()))
+        return hosts.sorted(Comparator.comparing((SeenHost host) -> calls.isOwn(host.id()))
                         .thenComparing(host -> !isHalfDone(host)))
                 .toList();
     }
 
     /** Such a host may have all its patches and still lack its reboot, whichever update has stopped there. */
-    private boolean isHalfDone(HostView host) {
+    private boolean isHalfDone(SeenHost host) {
         UpdateNote note = view.updateNote();
         return note.state() == UpdateNote.State.STOPPED
                 && note.step() != UpdateNote.Step.UNTOUCHED
@@ -105,13 +105,13 @@ final class UpdatePlanner {
     }
 
     /** Such a host is not emptied again. */
-    private boolean onlyReturns(HostView host) {
+    private boolean onlyReturns(SeenHost host) {
         return isHalfDone(host)
                 && resumed(view, options).step() == UpdateNote.Step.RETURNING
                 && !host.isInMaintenance();
     }
 
-    private boolean takesPart(HostView host) throws InterruptedException {
+    private boolean takesPart(SeenHost host) throws InterruptedException {
         boolean isNamed = !options.hosts.isEmpty();
         if (HostSet.contains(resumed(view, options).done(), host.index()) && !(isNamed && host.isInMaintenance())) {
             remarks.add(host.name() + " is skipped: this update has done it before it stopped.");
@@ -134,14 +134,14 @@ final class UpdatePlanner {
         } catch (LivesetException e) {
             refusals.add(host.name() + " cannot be checked: " + e.getMessage());
         }
-        if (host.isCordoned() && !host.vms().isEmpty()) {
+        if (host.isCordoned() && !host.seenVms().isEmpty()) {
             refusals.add(host.name() + " is cordoned, so its VMs could not come back. Uncordon it, move its VMs away,"
                     + " or name only the other hosts.");
         }
         return true;
     }
 
-    private void checkGuests(HostView host) throws InterruptedException {
+    private void checkGuests(SeenHost host) throws InterruptedException {
         List<String> guests = otherGuests(host, view, UpdateCalls.ask(() -> patcher.runningGuests(host)));
         if (!guests.isEmpty()) {
             otherGuests.put(host.id(), guests);
@@ -153,7 +153,7 @@ final class UpdatePlanner {
         }
     }
 
-    private List<MaintenancePlan> maintenances(List<HostView> hosts) throws InterruptedException {
+    private List<MaintenancePlan> maintenances(List<SeenHost> hosts) throws InterruptedException {
         List<MaintenancePlan> plans = calls.question(
                 () -> calls.pool.operations().planMaintenance(ids(hosts), options.anyway, options.force));
         Optional<MaintenancePlan> blocked = plans.stream()

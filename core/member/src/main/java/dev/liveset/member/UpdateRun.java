@@ -41,12 +41,12 @@ final class UpdateRun {
     private final List<UUID> done = new ArrayList<>();
     private final List<UUID> left = new ArrayList<>();
     private Patcher patcher;
-    private PoolView planned;
+    private SeenPool planned;
     private UpdateNote resumed;
     private UpdateGuard guard;
 
     /** The first host that is not done, as it was last seen. */
-    private HostView host;
+    private SeenHost host;
 
     /** Null until this run has touched that host. */
     private Stage stage;
@@ -115,7 +115,7 @@ final class UpdateRun {
 
     private UpdateResult planAndUpdate() throws InterruptedException {
         UpdatePlan plan = new UpdatePlanner(calls, patcher, options).plan();
-        planned = plan.view();
+        planned = (SeenPool) plan.view();
         left.addAll(plan.hosts());
         options.onPlan.accept(plan);
         if (!plan.refusals().isEmpty()) {
@@ -141,10 +141,10 @@ final class UpdateRun {
 
     /** Such a host may be one at which an update has stopped that the pool no longer knows of. */
     private String leftAlone() {
-        List<String> names = planned.hosts().stream()
+        List<String> names = planned.seenHosts().stream()
                 .filter(other -> options.hosts.isEmpty() && other.isInMaintenance())
                 .filter(other -> !done.contains(other.id()) && !left.contains(other.id()))
-                .map(HostView::name)
+                .map(SeenHost::name)
                 .toList();
         return names.isEmpty() ? "" : " It has left out the hosts in maintenance: " + String.join(", ", names) + ".";
     }
@@ -169,7 +169,7 @@ final class UpdateRun {
 
     /** Returns false if the own host is rebooting. */
     private boolean takeTurn() throws InterruptedException {
-        PoolView view = check();
+        SeenPool view = check();
         guard.onTurn(host, view);
         boolean reboots = false;
         if (step() != Step.RETURNING || isOut) {
@@ -207,14 +207,14 @@ final class UpdateRun {
     }
 
     /** Throws unless the pool is as sound as the update has found it. */
-    private PoolView check() throws InterruptedException {
-        PoolView view = calls.viewUntil(DOUBT_SECONDS, seen -> !guard.isInDoubt(seen));
+    private SeenPool check() throws InterruptedException {
+        SeenPool view = calls.viewUntil(DOUBT_SECONDS, seen -> !guard.isInDoubt(seen));
         see(view);
         require(guard.objection(view, left));
         return view;
     }
 
-    private void see(PoolView view) {
+    private void see(SeenPool view) {
         host = UpdateCalls.host(host.id(), view);
         isOut = host.isInMaintenance();
         hasLostMaster |= view.isStale();
@@ -226,7 +226,7 @@ final class UpdateRun {
         }
     }
 
-    private void empty(PoolView view) throws InterruptedException {
+    private void empty(SeenPool view) throws InterruptedException {
         if (options.reboots) {
             requireNoOtherGuests(view, ask(() -> patcher.runningGuests(host)));
         }
@@ -269,7 +269,7 @@ final class UpdateRun {
         isOut = false;
     }
 
-    private void requireNoOtherGuests(PoolView view, Map<UUID, String> running) {
+    private void requireNoOtherGuests(SeenPool view, Map<UUID, String> running) {
         List<String> guests = UpdatePlanner.otherGuests(host, view, running);
         if (!guests.isEmpty() && !options.stopsOtherGuests) {
             throw failure(UpdatePlanner.guestsInTheWay(host, guests));
@@ -277,15 +277,15 @@ final class UpdateRun {
     }
 
     /** A host whose process the patch has restarted may join for a moment. */
-    private PoolView requireEmpty() throws InterruptedException {
-        PoolView view = calls.viewUntil(
+    private SeenPool requireEmpty() throws InterruptedException {
+        SeenPool view = calls.viewUntil(
                 DOUBT_SECONDS,
                 seen -> UpdateCalls.host(host.id(), seen).state() != HostView.State.ENTERING_MAINTENANCE);
         see(view);
         if (!isOut) {
             throw failure("The maintenance of " + host.name() + " was ended during its turn.");
         } else if (host.state() != HostView.State.MAINTENANCE
-                || !view.isStale() && !host.vms().isEmpty()) {
+                || !view.isStale() && !host.seenVms().isEmpty()) {
             throw failure(host.name() + " is no longer empty and out of the pool.");
         }
         return view;
@@ -297,9 +297,9 @@ final class UpdateRun {
         Map<UUID, String> running = ask(() -> patcher.runningGuests(host));
         write();
         check();
-        PoolView view = requireEmpty();
+        SeenPool view = requireEmpty();
         requireNoOtherGuests(view, running);
-        if (running.keySet().stream().anyMatch(id -> view.vm(id).isPresent())) {
+        if (running.keySet().stream().anyMatch(id -> view.seenVm(id).isPresent())) {
             throw failure(host.name() + " runs a VM of the pool, although it is in maintenance.");
         }
         stage = Stage.REBOOTING;
@@ -373,7 +373,7 @@ final class UpdateRun {
                     return result.get();
                 }
                 // The own host sees nothing until it has joined.
-                PoolView view = calls.isOwn(host.id()) ? calls.question(calls.pool::view) : calls.view();
+                SeenPool view = calls.isOwn(host.id()) ? (SeenPool) calls.question(calls.pool::view) : calls.view();
                 guard.onLook(view);
                 require(guard.lostHosts(view));
                 require(look % LOOKS_PER_CHECK == 0 ? guard.restartedHosts(view) : Optional.empty());

@@ -52,7 +52,7 @@ final class ViewFollower implements ViewWatch {
     /** The views of a large pool take long, and must leave the host as much time for other work. */
     private long restUntilNanos;
 
-    ViewFollower(
+    private ViewFollower(
             Supplier<CompletableFuture<PoolView>> views,
             Background background,
             Duration refresh,
@@ -67,17 +67,29 @@ final class ViewFollower implements ViewWatch {
         retries = new Retries(background);
     }
 
-    synchronized void begin() {
+    static ViewWatch begin(
+            Supplier<CompletableFuture<PoolView>> views,
+            Journal journal,
+            Duration refresh,
+            BiConsumer<Optional<PoolView>, PoolView> listener) {
+        JournalSource events = (JournalSource) journal;
+        ViewFollower follower = new ViewFollower(views, events.background(), refresh, listener);
+        events.onEvents(follower::onEvent, follower::isWanted);
+        follower.planFirst();
+        return follower;
+    }
+
+    private synchronized void planFirst() {
         restUntilNanos = background.nanoTime();
         plan(restUntilNanos);
     }
 
-    boolean isWanted() {
+    private boolean isWanted() {
         return !isClosed && !background.hasEnded();
     }
 
     /** Does not block. */
-    synchronized void onEvent() {
+    private synchronized void onEvent() {
         followUpNanos = SETTLE_NANOS;
         if (dueNanos != null) {
             long soonNanos = afterRest(background.nanoTime() + nextFollowUp());

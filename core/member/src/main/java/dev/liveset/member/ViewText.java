@@ -32,9 +32,10 @@ final class ViewText {
 
     private ViewText() {}
 
-    static List<Line> write(PoolView view) {
+    static List<Line> write(PoolView taken) {
+        SeenPool view = (SeenPool) taken;
         List<Line> lines = new ArrayList<>();
-        PoolView.Facts pool = view.facts();
+        SeenPool.Facts pool = view.facts();
         lines.add(Line.of("pool")
                 .with("name", pool.name())
                 .with("observer", pool.observer())
@@ -53,8 +54,8 @@ final class ViewText {
                 .with("rack-loss", view.explainRackLoss().orElse(null))
                 .pairs("setting", view.explanations().settings())
                 .build());
-        view.hosts().forEach(host -> lines.add(write(host.facts())));
-        for (VmView vm : view.vms()) {
+        view.seenHosts().forEach(host -> lines.add(write(host.facts())));
+        for (SeenVm vm : view.seenVms()) {
             lines.add(write(vm));
             vm.whyNotRunning().ifPresent(why -> lines.add(ValueText.of("why", why)));
             vm.whyNotMoved().ifPresent(why -> lines.add(ValueText.of("why-not-moved", why)));
@@ -63,7 +64,7 @@ final class ViewText {
         return lines;
     }
 
-    private static Line write(HostView.Facts host) {
+    private static Line write(SeenHost.Facts host) {
         return Line.of("host")
                 .with("id", host.config().id().value())
                 .with("slot", host.index())
@@ -90,14 +91,14 @@ final class ViewText {
                 .build();
     }
 
-    private static HostView.Facts host(Line line) {
+    private static SeenHost.Facts host(Line line) {
         int slot = line.integer("slot", NOWHERE);
         if (slot < 0 || slot >= HostSet.MAX_HOSTS) {
             throw new IllegalArgumentException("a host's slot is from 0 to 63");
         }
         List<InetSocketAddress> addresses =
                 line.all("address").stream().map(ValueText::address).toList();
-        return new HostView.Facts(
+        return new SeenHost.Facts(
                 slot,
                 new HostConfig(new HostId(line.required("id")), line.text("name"), addresses),
                 line.constant("state", HostView.State.class, HostView.State.UNKNOWN),
@@ -118,7 +119,7 @@ final class ViewText {
                 line.pairs("failed-move"));
     }
 
-    private static Line write(VmView vm) {
+    private static Line write(SeenVm vm) {
         VmRecord record = vm.record();
         return Line.of("vm")
                 .with("id", vm.id())
@@ -140,7 +141,7 @@ final class ViewText {
                 .build();
     }
 
-    private static VmView vm(PoolView view, int index, Line line) {
+    private static SeenVm vm(SeenPool view, int index, Line line) {
         VmRecord record = new VmRecord(
                 VmId.of(line.id("id")),
                 line.text("name"),
@@ -158,7 +159,7 @@ final class ViewText {
                 VmRecord.Hold.NONE,
                 line.optional("attributes").map(ViewText::attributes).orElse(Attributes.NONE));
         VmView.State state = line.constant("state", VmView.State.class, VmView.State.UNKNOWN);
-        return new VmView(view, index, record, state, line.integer("host", NOWHERE), line.integer("assigned", NOWHERE));
+        return new SeenVm(view, index, record, state, line.integer("host", NOWHERE), line.integer("assigned", NOWHERE));
     }
 
     /** Leaves out a value that only a later release allows. */
@@ -180,7 +181,7 @@ final class ViewText {
         Line pool = ValueText.only("pool", lines)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("it has no pool"));
-        List<HostView.Facts> hosts = new ArrayList<>();
+        List<SeenHost.Facts> hosts = new ArrayList<>();
         List<Line> vms = new ArrayList<>();
         Map<Integer, Problem> whys = new HashMap<>();
         Map<Integer, Problem> unmoved = new HashMap<>();
@@ -195,7 +196,7 @@ final class ViewText {
                 default -> {}
             }
         }
-        PoolView.Facts facts = new PoolView.Facts(
+        SeenPool.Facts facts = new SeenPool.Facts(
                 pool.text("name"),
                 pool.id("observer"),
                 pool.number("time", 0),
@@ -219,7 +220,7 @@ final class ViewText {
                 unmoved,
                 vms.stream().map(line -> line.optional("not-covered")).toList(),
                 unmovable);
-        return new PoolView(
+        return new SeenPool(
                 facts,
                 hosts,
                 view -> IntStream.range(0, vms.size())
@@ -229,7 +230,7 @@ final class ViewText {
     }
 
     /** Only the hosts in it mean anything. */
-    private static PoolConfig config(String name, List<HostView.Facts> hosts) {
+    private static PoolConfig config(String name, List<SeenHost.Facts> hosts) {
         List<HostConfig> slots = new ArrayList<>();
         for (int slot = 0; slot < HostSet.MAX_HOSTS; slot++) {
             slots.add(new HostConfig(HostId.of(new UUID(-1, (long) slot << Integer.SIZE)), "", List.of()).vacated());
@@ -250,7 +251,7 @@ final class ViewText {
             Map<Integer, Problem> unmoved,
             List<Optional<String>> uncovered,
             Function<UUID, Set<UUID>> stuck)
-            implements PoolView.Explanations {
+            implements SeenPool.Explanations {
 
         @Override
         public PoolConfig config() {
@@ -258,22 +259,22 @@ final class ViewText {
         }
 
         @Override
-        public Optional<Problem> whyNotRunning(VmView vm) {
+        public Optional<Problem> whyNotRunning(SeenVm vm) {
             return Optional.ofNullable(whys.get(vm.index()));
         }
 
         @Override
-        public Optional<Problem> whyNotMoved(VmView vm) {
+        public Optional<Problem> whyNotMoved(SeenVm vm) {
             return Optional.ofNullable(unmoved.get(vm.index()));
         }
 
         @Override
-        public Optional<String> whyNotCovered(VmView vm) {
+        public Optional<String> whyNotCovered(SeenVm vm) {
             return uncovered.get(vm.index());
         }
 
         @Override
-        public Set<UUID> unmovable(HostView host) {
+        public Set<UUID> unmovable(SeenHost host) {
             return stuck.apply(host.id());
         }
     }

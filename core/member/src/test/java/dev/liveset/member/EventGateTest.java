@@ -57,7 +57,7 @@ class EventGateTest {
                         .build(),
                 List.of());
         gate.advance(log, picture, copiedStamp, now);
-        List<JournalEvent> passed = gate.passed(Journal.events(log.after(position, now)), position);
+        List<JournalEvent> passed = StoredEvent.of(gate.passed(log.after(position, now), position));
         passed.forEach(event -> position = event.position());
         return passed.stream().map(JournalEvent::type).toList();
     }

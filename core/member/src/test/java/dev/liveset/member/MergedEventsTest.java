@@ -3,6 +3,7 @@ package dev.liveset.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.member.journal.JournalEntry;
+import dev.liveset.member.journal.JournalLog.Positioned;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -10,18 +11,18 @@ import org.junit.jupiter.api.Test;
 class MergedEventsTest {
     private final MergedEvents merged = new MergedEvents();
 
-    private static JournalEvent event(int author, long stamp, long previous) {
+    private static Positioned event(int author, long stamp, long previous) {
         return event(author, stamp, previous, JournalEvent.Type.COMMAND);
     }
 
-    private static JournalEvent event(int author, long stamp, long previous, JournalEvent.Type type) {
-        return StoredEvent.of(new JournalEntry(author, stamp, previous, type, 0, Map.of()), stamp);
+    private static Positioned event(int author, long stamp, long previous, JournalEvent.Type type) {
+        return new Positioned(new JournalEntry(author, stamp, previous, type, 0, Map.of()), stamp);
     }
 
     /** Returns the stamps that the listener gets from a further host, with 0 for a gap. */
-    private List<Long> moveTo(JournalEvent... journal) {
+    private List<Long> moveTo(Positioned... journal) {
         return merged.add(List.of(journal), true).stream()
-                .map(event -> StoredEvent.entryOf(event).stamp())
+                .map(event -> event.entry().stamp())
                 .toList();
     }
 
@@ -33,7 +34,7 @@ class MergedEventsTest {
 
     @Test
     void shouldReportOnlyTheGapsThatMayConcernTheListener() {
-        JournalEvent trimmed = MergedEvents.gap(0, 0);
+        Positioned trimmed = MergedEvents.gap(0, 0);
         assertEquals(List.of(0L, 2L), moveTo(trimmed, event(0, 2, 1)));
         assertEquals(List.of(3L), moveTo(trimmed, event(0, 3, 2)));
         assertEquals(List.of(0L, 5L), moveTo(trimmed, event(0, 5, 4)));
@@ -42,7 +43,7 @@ class MergedEventsTest {
 
     @Test
     void shouldNotTurnAStateBack() {
-        JournalEvent newer = event(1, 2, 0, JournalEvent.Type.HOST_JOINED);
+        Positioned newer = event(1, 2, 0, JournalEvent.Type.HOST_JOINED);
         assertEquals(List.of(2L), moveTo(newer));
         assertEquals(List.of(0L), moveTo(event(0, 1, 0, JournalEvent.Type.HOST_FAILED), newer));
     }

@@ -20,12 +20,12 @@ class ProblemChangesTest {
         }
     }
 
-    private static Problem of(Code code) {
-        return Problem.of(code, code.name(), "Fix it.");
+    private static Finding of(Code code) {
+        return Finding.of(code, code.name(), "Fix it.");
     }
 
     private List<String> told() {
-        return Journal.events(journal.history()).stream()
+        return StoredEvent.of(journal.history()).stream()
                 .map(JournalEvent::message)
                 .toList();
     }
@@ -46,7 +46,7 @@ class ProblemChangesTest {
     @Test
     void shouldReplaceAHostsSilenceWithItsOwnReasonButNotTheOtherWayRound() {
         for (VerdictCode cause : List.of(VerdictCode.HOST_REMOVED, VerdictCode.BOTH_LOST, VerdictCode.HOST_REMOVED)) {
-            scan(100, Problem.of(Code.HOST_FAILED, cause.name(), "Fix it.").causedBy(cause));
+            scan(100, Finding.of(Code.HOST_FAILED, cause.name(), "Fix it.").causedBy(cause, ""));
         }
 
         assertEquals(List.of("Problem: HOST_REMOVED", "Problem: BOTH_LOST"), told());
@@ -83,7 +83,7 @@ class ProblemChangesTest {
 
         assertEquals(
                 List.of("Problem: one", "Resolved: two"),
-                Journal.events(log.history()).stream()
+                StoredEvent.of(log.history()).stream()
                         .map(JournalEvent::message)
                         .toList());
     }

@@ -101,14 +101,14 @@ class StateChangesTest {
 
     private List<String> of(VmId vm) {
         List<String> newestFirst = new ArrayList<>();
-        Journal.events(log.history()).stream()
+        StoredEvent.of(log.history()).stream()
                 .filter(event -> event.vm().equals(Optional.of(vm.uuid())))
                 .forEach(event -> newestFirst.add(0, event.message()));
         return newestFirst;
     }
 
     private Failover failover() {
-        return Failover.in(Journal.events(log.history())).get(0);
+        return Failover.in(StoredEvent.of(log.history())).get(0);
     }
 
     @Test
@@ -133,7 +133,7 @@ class StateChangesTest {
         assertEquals(
                 List.of("db restarted on h2, 21 s after h3 failed.", "db was running on h3 when that host failed."),
                 of(DB).subList(0, 2));
-        assertEquals(1, Failover.in(Journal.events(log.history())).size());
+        assertEquals(1, Failover.in(StoredEvent.of(log.history())).size());
     }
 
     @Test
@@ -162,7 +162,7 @@ class StateChangesTest {
         liveset = 0b111;
         lookAfter(10);
 
-        List<JournalEvent> all = Journal.events(log.history());
+        List<JournalEvent> all = StoredEvent.of(log.history());
         assertEquals(
                 List.of("h3 restarted Liveset. Its VMs keep running.", "h3 is online."),
                 all.stream().skip(all.size() - 2).map(JournalEvent::message).toList());
@@ -197,7 +197,7 @@ class StateChangesTest {
                         "web started on h1.",
                         "web was added to the pool."),
                 of(WEB));
-        assertTrue(Failover.in(Journal.events(log.history())).isEmpty());
+        assertTrue(Failover.in(StoredEvent.of(log.history())).isEmpty());
     }
 
     @Test

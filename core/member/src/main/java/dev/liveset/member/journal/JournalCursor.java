@@ -1,7 +1,9 @@
 package dev.liveset.member.journal;
 
 import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -21,6 +23,10 @@ public record JournalCursor(String generation, Map<Integer, Long> stamps) {
 
     public JournalCursor {
         stamps = Map.copyOf(stamps);
+    }
+
+    public static String generationOf(PoolConfig pool) {
+        return pool.generation().value().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the cursor of a reader that has had all of this log. */
