@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -46,10 +45,7 @@ final class ImageReader {
 
     private final ByteBuffer in;
     private final List<Object> seen = new ArrayList<>();
-    private final List<Class<?>> types = new ArrayList<>();
-    /** The stored fields of the classes that the image has in an older shape. */
-    private final Map<Class<?>, List<Field>> older = new HashMap<>();
-
+    private final List<StoredShapes.Shape> shapes = new ArrayList<>();
     private final Set<Object> filled = Collections.newSetFromMap(new IdentityHashMap<>());
     private List<?> listed = List.of();
     private boolean hasOlderList;
@@ -110,7 +106,7 @@ final class ImageReader {
 
     /** Returns whether anything read so far had the shape of an earlier release. */
     boolean isOlder() {
-        return hasOlderList || !older.isEmpty();
+        return hasOlderList || shapes.stream().anyMatch(StoredShapes.Shape::isOlder);
     }
 
     private Object make(ObjectTag mark, Object there, int number) {
@@ -133,37 +129,49 @@ final class ImageReader {
     }
 
     private Object object(Object there, int number) {
-        Class<?> type = type();
+        StoredShapes.Shape stored = shape();
+        Class<?> type = stored.type();
         if (!ClassShape.isOurs(type)) {
             throw new IllegalStateException("no image has a " + type);
         }
-        ClassShape shape = ClassShape.of(type);
-        List<Field> fields = older.getOrDefault(type, shape.fields());
         try {
-            if (type.isRecord()) {
-                return record(type, fields);
-            }
-            boolean mayFill = there != null && there.getClass() == type && shape.constant(there) < 0;
-            Object target = mayFill && filled.add(there) ? there : BlankObjects.of(type);
-            filled.add(target);
-            seen.set(number, target);
-            for (Field field : fields) {
-                fill(target, field);
-            }
-            return older.containsKey(type) ? OlderShapes.complete(target) : target;
+            Object made = type.isRecord() ? record(stored) : instance(stored, there, number);
+            return stored.isOlder() ? StoredShapes.complete(made) : made;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("no " + type + " can be made", e);
         }
     }
 
-    private Object record(Class<?> type, List<Field> fields) throws ReflectiveOperationException {
-        Class<?>[] kinds = new Class<?>[fields.size()];
-        Object[] parts = new Object[fields.size()];
-        for (int index = 0; index < parts.length; index++) {
-            kinds[index] = fields.get(index).getType();
-            parts[index] = kinds[index].isPrimitive() ? number(kinds[index]) : read(null);
+    private Object instance(StoredShapes.Shape stored, Object there, int number) throws ReflectiveOperationException {
+        ClassShape shape = ClassShape.of(stored.type());
+        boolean mayFill = there != null && there.getClass() == stored.type() && shape.constant(there) < 0;
+        Object target = mayFill && filled.add(there) ? there : BlankObjects.of(stored.type());
+        filled.add(target);
+        seen.set(number, target);
+        for (Field field : shape.fields()) {
+            if (stored.missing().containsKey(field)) {
+                field.set(target, stored.missing().get(field));
+            } else {
+                fill(target, field);
+            }
         }
-        Constructor<?> constructor = type.getDeclaredConstructor(kinds);
+        return target;
+    }
+
+    private Object record(StoredShapes.Shape stored) throws ReflectiveOperationException {
+        ClassShape shape = ClassShape.of(stored.type());
+        Class<?>[] kinds = new Class<?>[shape.size()];
+        Object[] parts = new Object[shape.size()];
+        for (int index = 0; index < parts.length; index++) {
+            Field field = shape.field(index);
+            kinds[index] = field.getType();
+            if (stored.missing().containsKey(field)) {
+                parts[index] = stored.missing().get(field);
+            } else {
+                parts[index] = kinds[index].isPrimitive() ? number(kinds[index]) : read(null);
+            }
+        }
+        Constructor<?> constructor = stored.type().getDeclaredConstructor(kinds);
         constructor.setAccessible(true);
         return constructor.newInstance(parts);
     }
@@ -285,26 +293,38 @@ final class ImageReader {
     }
 
     private Class<?> type() {
+        return shape().type();
+    }
+
+    private StoredShapes.Shape shape() {
         int number = in.getInt();
-        if (number == types.size()) {
-            String name = text();
-            int print = in.getInt();
-            Class<?> type = load(name);
-            if (ClassShape.isOurs(type) && !type.isEnum() && ClassShape.of(type).print() != print) {
-                List<Field> fields = OlderShapes.fields(type, print);
-                if (fields == null) {
-                    throw new OtherReleaseException(name);
-                }
-                older.put(type, fields);
-            }
-            types.add(type);
+        if (number == shapes.size()) {
+            shapes.add(shape(text(), in.getInt()));
         }
-        return types.get(number);
+        return shapes.get(number);
+    }
+
+    /** Returns the shape with the given stored name and fingerprint. */
+    static StoredShapes.Shape shape(String name, int print) {
+        return classes(name).stream()
+                .map(type -> StoredShapes.shape(type, print))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow(() -> new OtherReleaseException(name));
+    }
+
+    private static List<Class<?>> classes(String name) {
+        boolean isArray = name.startsWith("[L");
+        List<Class<?>> listed = StoredShapes.classes(isArray ? name.substring(2, name.length() - 1) : name);
+        if (listed.isEmpty()) {
+            return List.of(load(name));
+        }
+        return isArray ? List.of(listed.get(0).arrayType()) : listed;
     }
 
     private static Class<?> load(String name) {
         String element = name.replaceFirst("^\\[+L?", "").replace(";", "");
-        String base = ClassShape.class.getPackageName().replaceFirst("replay$", "");
+        String base = ClassShape.OURS;
         String inner = element.startsWith(base) ? element.substring(base.length()) : "";
         boolean isData =
                 !inner.isEmpty() && (inner.indexOf('.') < 0 || PURE.contains(inner.substring(0, inner.indexOf('.'))));

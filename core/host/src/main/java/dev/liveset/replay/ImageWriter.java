@@ -252,7 +252,7 @@ final class ImageWriter {
         Integer before = types.putIfAbsent(type, types.size());
         room(Integer.BYTES).putInt(before == null ? types.size() - 1 : before);
         if (before == null) {
-            text(type.getName());
+            text(StoredShapes.name(type));
             room(Integer.BYTES)
                     .putInt(
                             ClassShape.isOurs(type) && !type.isEnum()

@@ -2,7 +2,6 @@ package dev.liveset.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.PoolState;
 import dev.liveset.VmId;
@@ -76,7 +75,7 @@ class Release010RecordingTest {
 
     /** The agent in this file resumed an incarnation, in a pool whose third host had been removed. */
     @Test
-    void shouldFillMissingComponentsAsTheOldConstructorsDo() throws IOException {
+    void shouldGiveMissingComponentsTheirDefaults() throws IOException {
         Recording recording = Recording.read(FILES.resolve("rare-events/recording-7-1.lvr"));
         assertEquals(Instant.parse("2026-09-23T09:20:35.144Z"), recording.began());
         assertEquals(0b011, recording.pool().countedHosts());
@@ -85,12 +84,7 @@ class Release010RecordingTest {
         assertEquals(rareEvents(), seen);
     }
 
-    @Test
-    void shouldNotGuessAtAnUnknownShape() {
-        assertNull(OlderShapes.fields(Claim.class, ClassShape.of(Claim.class).print() + 1));
-    }
-
-    /** Every event and command that 0.1.0 stored as an image, created with the constructors of that release. */
+    /** Every event and command that 0.1.0 stored as an image. */
     private static List<Event> rareEvents() {
         VmId vm = new VmId(1, 2);
         Permit permit = new Permit(3, 4, 1, 5);
