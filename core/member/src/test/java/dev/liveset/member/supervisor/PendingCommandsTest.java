@@ -3,17 +3,19 @@ package dev.liveset.member.supervisor;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.VmId;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.VmRecord;
 import org.junit.jupiter.api.Test;
 
 class PendingCommandsTest {
     @Test
     void shouldWaitForANewVmButNotForAnEditOfAHost() {
-        PoolCommand.DefineVm edit = (PoolCommand.DefineVm) PoolCommand.editHost(0, Attributes.NONE);
+        VmRecord vm = VmRecord.agile(new VmId(0, 1), "db", 1, VmRecord.Protection.RESTART);
 
-        assertFalse(PendingCommands.lacks(PoolTable.EMPTY, edit));
-        assertTrue(PendingCommands.lacks(PoolTable.EMPTY, new PoolCommand.DefineVm(edit.vm())));
+        assertFalse(PendingCommands.lacks(PoolTable.EMPTY, PoolCommand.editHost(0, Attributes.NONE)));
+        assertTrue(PendingCommands.lacks(PoolTable.EMPTY, new PoolCommand.DefineVm(vm)));
     }
 }
