@@ -15,13 +15,13 @@ import java.util.function.LongSupplier;
 
 /** Steps an agent's {@link PoolChanges} without the rest of the agent. */
 public final class ChangePart {
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
     private final ArrayDeque<ChangeInput> inputs = new ArrayDeque<>();
     private final PoolChanges changes;
     private final LongSupplier clock;
-    private final Consumer<Output> runtime;
+    private final Consumer<Effect> runtime;
 
-    public ChangePart(PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Output> runtime) {
+    public ChangePart(PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect> runtime) {
         changes = new PoolChanges(
                 new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former),
                 new Arming(pool.timings()),

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What makes an online host leave without a command (PROTOCOL.md §6, <i>Leaving</i>). */
 class ForcedLeaveTest {
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
     private final ForcedLeave orders = new ForcedLeave(link());
 
     private RecoveryLink link() {

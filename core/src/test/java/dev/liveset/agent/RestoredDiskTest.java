@@ -62,7 +62,7 @@ class RestoredDiskTest {
     private final StatefileStore reader = new StatefileStore(new PoolCodec(pool, 0, KEYS), 1, vdi);
     private final StatefileSnapshot snapshot = new StatefileSnapshot(2);
     private final SectionHistory history = new SectionHistory(true);
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
 
     @BeforeEach
     void format() throws IOException {

@@ -11,7 +11,6 @@ import dev.liveset.agent.ChangeInput;
 import dev.liveset.agent.ChangePart;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.LifeNote;
-import dev.liveset.agent.Output;
 import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolEditions;
 import dev.liveset.codec.PoolKeys;
@@ -175,7 +174,7 @@ final class ChangeFixture implements AutoCloseable {
             return disks.get(name);
         }
 
-        private void carryOut(Output output) {
+        private void carryOut(Effect output) {
             if (output instanceof Effect.AnswerCommand effect) {
                 answers.get((int) effect.commandId()).complete(effect.result());
             } else {

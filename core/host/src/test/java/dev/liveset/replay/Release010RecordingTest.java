@@ -110,7 +110,7 @@ class Release010RecordingTest {
                 new Event.WatchdogDisarmed(true),
                 new Event.VmsListed(Set.of(vm), List.of(new VmSight(vm, VmState.GONE, "gone"))),
                 new Event.VmsListed(null),
-                new Event.VmStarted(vm, 22, CallOutcome.RETURNED_LATE, "late"),
+                new Event.VmStarted(vm, 22, CallOutcome.RETURNED_LATE, "late", false),
                 new Event.VmStopped(vm, 23, CallOutcome.DONE, ""),
                 new Event.ReportWanted(24),
                 new Event.HealthChecked(25, Event.Health.NOT_LAUNCHED, "no script"),

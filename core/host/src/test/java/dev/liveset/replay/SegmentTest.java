@@ -98,7 +98,7 @@ class SegmentTest {
     @Test
     void shouldHideWhatIsSaidOfVmsUnlessItIsAskedFor() {
         VmId vm = new VmId(1, 2);
-        Event said = new Event.VmStarted(vm, 5, CallOutcome.FAILED, "disk of payroll is full");
+        Event said = new Event.VmStarted(vm, 5, CallOutcome.FAILED, "disk of payroll is full", false);
         segment.begin(null);
         segment.add(1, said, images);
         segment.add(2, said, new ImageWriter(new Pseudonyms()));

@@ -13,6 +13,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.TimeHistogram;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
+import dev.liveset.agent.ChangeAction;
 import dev.liveset.agent.Command;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
@@ -27,12 +28,15 @@ import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.recovery.CallOutcome;
+import dev.liveset.recovery.CommandPacket;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.LastWords;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.calls.BlockingHypervisor;
@@ -60,6 +64,7 @@ import dev.liveset.runtime.verdicts.VerdictStoreTest;
 import dev.liveset.runtime.watchdog.ResetGuard;
 import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.StatefileSnapshot;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -408,7 +413,7 @@ class AgentDutyTest {
     private List<Event> queueStartedVms(int count) {
         List<Event> events = new ArrayList<>();
         for (int vm = 0; vm < count; vm++) {
-            events.add(new Event.VmStarted(new VmId(0, vm), vm, CallOutcome.DONE, ""));
+            events.add(new Event.VmStarted(new VmId(0, vm), vm, CallOutcome.DONE, "", false));
         }
         events.forEach(queue::put);
         return events;
@@ -457,6 +462,9 @@ class AgentDutyTest {
                 new Effect.StartVm(vm(), new Permit(0, 1, 0, 7), 1),
                 new Effect.StopVm(vm().vm(), new Permit(0, 1, 0, 7), 2),
                 new Effect.CheckHealth(3),
+                new Effect.RunProbe(6, new Probe(Probe.Kind.PLAN, null)),
+                new Effect.Forward(new CommandPacket(0, 1, 7, 1, CommandPacket.Ticket.NONE, new PoolCommand.PoolOn(), null, "")),
+                new ChangeAction.Warn("warning"),
                 new Effect.RestartManagement(4),
                 new Effect.PowerOff(1, 5),
                 new Effect.Notify(new PoolEvent.HostJoined(1)),
@@ -474,7 +482,9 @@ class AgentDutyTest {
                 assertTrue(duty.work(0), () -> effect + " was not carried out");
             }
         }
-        assertEquals(Set.of(Effect.class.getPermittedSubclasses()), covered);
+        for (Method take : Effect.Taker.class.getDeclaredMethods()) {
+            assertTrue(covered.stream().anyMatch(take.getParameterTypes()[0]::isAssignableFrom), take::toString);
+        }
     }
 
     private Effect feedFor(long nanos) {

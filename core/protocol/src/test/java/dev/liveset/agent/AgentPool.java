@@ -288,7 +288,7 @@ final class AgentPool {
             step(host, new Event.WatchdogArmed(timeout, 0, !shadow, armingFails == null ? "" : armingFails));
         } else if (effect instanceof Effect.StartVm start) {
             running.get(host).add(start.vm().vm());
-            step(host, new Event.VmStarted(start.vm().vm(), start.callId(), CallOutcome.DONE, ""));
+            step(host, new Event.VmStarted(start.vm().vm(), start.callId(), CallOutcome.DONE, "", false));
         } else if (effect instanceof Effect.StopVm stop) {
             running.get(host).remove(stop.vm());
             step(host, new Event.VmStopped(stop.vm(), stop.callId(), CallOutcome.DONE, ""));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * PROTOCOL.md §6, <i>Leaving</i>, and E7: nothing is disarmed before the manifest says so, and then goodbye is said.
  */
 class DepartureTest {
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
     private final Arming arming = new Arming(AgentComponents.timings());
     private final Departure departure = new Departure(AgentComponents.timings(), arming, effects);
 

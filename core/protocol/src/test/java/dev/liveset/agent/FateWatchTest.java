@@ -221,7 +221,7 @@ class FateWatchTest {
         List<BootRecord> due = pool.fates(1 - master).unhandled();
         assertEquals(List.of(key), due.stream().map(BootRecord::host).toList());
 
-        pool.step(1 - master, new Event.VmStarted(due.get(0)));
+        pool.step(1 - master, new Event.LossHandled(due.get(0)));
         pool.run(5 * SECOND);
         coldStart(2);
         List<BootRecord> later = pool.fates(pool.agents[0].status().master()).unhandled();

@@ -16,7 +16,7 @@ class PendingGlobalWritesTest {
     private final StatefileLoop loop = new StatefileLoop(AgentComponents.pool(2, PoolConfig.Mode.STRICT), 1, 7);
     private final PendingGlobalWrites wishes = new PendingGlobalWrites(loop);
     private final GlobalSection global = new GlobalSection();
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
 
     PendingGlobalWritesTest() {
         global.poolState = PoolState.ACTIVE;
@@ -31,8 +31,8 @@ class PendingGlobalWritesTest {
     }
 
     /** What is asked of the statefile now. */
-    private List<Output> asked() {
-        List<Output> asked = new ArrayList<>();
+    private List<Effect> asked() {
+        List<Effect> asked = new ArrayList<>();
         loop.advance(asked);
         loop.onRequestDone();
         return asked;

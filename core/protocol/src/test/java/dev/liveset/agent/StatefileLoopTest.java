@@ -25,7 +25,7 @@ public class StatefileLoopTest {
 
     /** What is asked of the statefile at this moment. */
     private String asked(StatefileLoop of, boolean accelerated) {
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         of.beginWhenDue(now * MILLI, accelerated);
         Effect.WriteSection write = of.takeWrite();
         if (write != null) {
@@ -36,7 +36,7 @@ public class StatefileLoopTest {
         return effects.isEmpty() ? "nothing" : name(effects.get(0));
     }
 
-    private static String name(Output effect) {
+    private static String name(Effect effect) {
         if (effect instanceof Effect.ReadRegion region) {
             return "region " + region.host();
         }

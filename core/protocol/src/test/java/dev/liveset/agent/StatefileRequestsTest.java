@@ -35,9 +35,9 @@ class StatefileRequestsTest {
         return new Effect.ReadRegion(host, RegionKind.MANIFEST);
     }
 
-    private List<Output> step(Effect... requests) {
+    private List<Effect> step(Effect... requests) {
         List.of(requests).forEach(loop::request);
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         loop.beginWhenDue(nowNanos, false);
         if (loop.takeWrite() != null) {
             loop.onWritten(true);
@@ -47,7 +47,7 @@ class StatefileRequestsTest {
         return effects;
     }
 
-    private List<Output> after(int host) {
+    private List<Effect> after(int host) {
         assertTrue(loop.onDoneBesideCycles(host));
         return step();
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.Input;
+import dev.liveset.agent.Event;
 import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.Probe.Outcome;
 import dev.liveset.recovery.VmRecord;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class ProbeCallsTest {
     private static final Probe HOST = new Probe(Probe.Kind.HOST, null);
 
-    private final BlockingQueue<Input> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Event> answers = new LinkedBlockingQueue<>();
     private final Semaphore entered = new Semaphore(0);
     private final Semaphore gate = new Semaphore(0);
     private ProbeCalls calls;
@@ -51,7 +51,7 @@ class ProbeCallsTest {
     }
 
     private void expect(long callId, Outcome outcome) throws InterruptedException {
-        Input.Probed answer = (Input.Probed) answers.take();
+        Event.Probed answer = (Event.Probed) answers.take();
         assertEquals(callId, answer.callId());
         assertEquals(outcome, answer.result().outcome());
     }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
+import dev.liveset.agent.Event;
 import dev.liveset.agent.Fates;
-import dev.liveset.agent.Input;
 import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.QuorumPools;
@@ -31,7 +31,7 @@ class SchedulerCallsTest {
     private static final long DEADLINE = 60 * SECOND;
 
     private final PoolConfig pool = QuorumPools.pool(3, Timings.builder().build(), PoolConfig.Mode.STRICT);
-    private final BlockingQueue<Input> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private long now;
     private final FateAnswers answers = new FateAnswers(pool, () -> now, () -> false);
 
@@ -78,7 +78,7 @@ class SchedulerCallsTest {
         assertEquals(List.of(), seen, "only the master calls");
 
         run(calls, know(true, loss(2, 6, false), loss(2, 5, false)), DEADLINE);
-        assertEquals(List.of(new Input.LossHandled(loss(2, 5, false))), List.copyOf(events));
+        assertEquals(List.of(new Event.LossHandled(loss(2, 5, false))), List.copyOf(events));
         run(calls, know(true, loss(2, 6, false), loss(2, 5, true)), DEADLINE);
 
         assertEquals(
@@ -105,12 +105,12 @@ class SchedulerCallsTest {
         try (SchedulerCalls calls = calls(scheduler, Executors.newCachedThreadPool())) {
             calls.advance(now, fates);
             assertNotSame(Thread.currentThread(), entered.poll(1, TimeUnit.MINUTES));
-            assertEquals(new Input.LossHandled(loss(2, 5, false)), events.poll(1, TimeUnit.MINUTES));
+            assertEquals(new Event.LossHandled(loss(2, 5, false)), events.poll(1, TimeUnit.MINUTES));
 
             calls.advance(DEADLINE, fates);
             assertTrue(interrupted.await(1, TimeUnit.MINUTES));
             calls.advance(DEADLINE + SECOND, fates);
-            assertEquals(new Input.LossHandled(loss(1, 5, false)), events.poll(1, TimeUnit.MINUTES));
+            assertEquals(new Event.LossHandled(loss(1, 5, false)), events.poll(1, TimeUnit.MINUTES));
         }
     }
 

@@ -11,7 +11,6 @@ import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.HealthSettings;
-import dev.liveset.agent.Output;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.recovery.PoolNews;
 import java.time.Duration;
@@ -24,7 +23,7 @@ class HealthCheckTest {
     private static final long WELL = 0b10;
     private static final long ILL = 0b10;
 
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
     private long millis;
 
     private HealthCheck check(int resets) {
@@ -42,7 +41,7 @@ class HealthCheckTest {
             if (evidence != null) {
                 return evidence;
             }
-            for (Output effect : List.copyOf(effects)) {
+            for (Effect effect : List.copyOf(effects)) {
                 if (effect instanceof Effect.CheckHealth question) {
                     effects.remove(effect);
                     check.onChecked(

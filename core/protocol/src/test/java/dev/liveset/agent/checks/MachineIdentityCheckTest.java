@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.AgentComponents;
-import dev.liveset.agent.Output;
+import dev.liveset.agent.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class MachineIdentityCheckTest {
         assertFalse(machines.isFrom(1, 1, 8, 0));
         assertTrue(machines.isFrom(2, 2, 8, 0), "another host");
         assertTrue(machines.isFrom(3, 1, 0, 0), "the first release tells no machine");
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         machines.tell(effects);
         machines.tell(effects);
         assertEquals(1, effects.size(), effects::toString);

@@ -3,7 +3,6 @@ package dev.liveset.agent.checks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.agent.Effect;
-import dev.liveset.agent.Output;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.statefile.StatefileSnapshot;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SectionHistoryTest {
     private final SectionHistory history = new SectionHistory(true);
     private final StatefileSnapshot snapshot = new StatefileSnapshot();
-    private final List<Output> effects = new ArrayList<>();
+    private final List<Effect> effects = new ArrayList<>();
 
     private void shows(long incarnation, long sequence) {
         shows(history, incarnation, sequence);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.Timings;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
-import dev.liveset.agent.Output;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +57,7 @@ class ArmingTest {
     void shouldDisarmAWatchdogThatItRefusesAndThatRunsAllTheSame() {
         arming.onArmed(0, new Event.WatchdogArmed(21_000 * MILLI, 0, true, ""));
         assertFalse(arming.off());
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         arming.disarm(effects);
         assertEquals(1, effects.size());
         arming.onDisarmed(true);
@@ -75,7 +74,7 @@ class ArmingTest {
     }
 
     private long fedAt(long nowNanos, long capNanos) {
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         assertTrue(arming.feed(nowNanos, capNanos, effects));
         return effects.isEmpty() ? -1 : ((Effect.FeedWatchdog) effects.get(0)).deadlineNanos;
     }
@@ -102,7 +101,7 @@ class ArmingTest {
         assertEquals(500 * MILLI, timings.lastWordsNanos());
         long last = 20_000 * MILLI - 1_000 * MILLI - 500 * MILLI - timings.tickNanos();
         assertTrue(arming.feed(last - 1, Long.MAX_VALUE, new ArrayList<>()));
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         assertFalse(arming.feed(last, Long.MAX_VALUE, effects));
         assertEquals(List.of(), effects);
     }
@@ -115,7 +114,7 @@ class ArmingTest {
     @Test
     void shouldDisarmOnAnOperatorsWordOnlyWhenTheManifestSaysSo() {
         arming.onArmed(0, new Event.WatchdogArmed(20_000 * MILLI, 0, true, ""));
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         arming.advance(true, effects);
         assertEquals(List.of(), effects, "nobody asked for it");
         arming.doWithout(0);
@@ -143,7 +142,7 @@ class ArmingTest {
     private void restsFrom(long nowNanos) {
         arming.rest(true);
         assertEquals(0, arming.trustedTimeoutMillis(), "the manifest says so first");
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         arming.advance(false, effects);
         assertEquals(List.of(), effects);
         arming.advance(true, effects);
@@ -171,7 +170,7 @@ class ArmingTest {
         arming.onArmed(0, new Event.WatchdogArmed(20_000 * MILLI, 0, true, ""));
         restsFrom(SECOND);
         arming.rest(false);
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         arming.armAgain(30 * SECOND, effects);
         arming.armAgain(30 * SECOND, effects);
         assertEquals(1, effects.size());
@@ -189,7 +188,7 @@ class ArmingTest {
         arming.onArmed(0, new Event.WatchdogArmed(20_000 * MILLI, 0, true, ""));
         restsFrom(SECOND);
         arming.rest(false);
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         arming.armAgain(2 * SECOND, effects);
         arming.onArmed(2 * SECOND, new Event.WatchdogArmed(0, 0, false, "another program holds it"));
         effects.clear();
@@ -208,7 +207,7 @@ class ArmingTest {
     void shouldLeaveAWatchdogRunningThatCannotBeStopped() {
         arming.onArmed(0, new Event.WatchdogArmed(20_000 * MILLI, 0, true, ""));
         arming.rest(true);
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         arming.advance(true, effects);
         arming.onDisarmed(false);
         arming.advance(true, effects);

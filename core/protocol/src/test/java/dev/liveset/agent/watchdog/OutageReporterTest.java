@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
-import dev.liveset.agent.Output;
 import dev.liveset.quorum.QuorumFixture;
 import dev.liveset.recovery.PoolNews;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ class OutageReporterTest {
     /** What is told as soon as every peer had the time to be heard again. */
     private List<PoolNews> told() {
         fixture.pass(550);
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         outages.tell(fixture.now * MILLI, effects);
         return effects.stream().map(effect -> ((Effect.Notify) effect).news()).toList();
     }
@@ -70,7 +69,7 @@ class OutageReporterTest {
         for (int host = 1; host <= 2; host++) {
             own.onHeard(three.quorum.heardNanos(host), host, three.quorum.heardNanos(host) - 1_500 * MILLI);
         }
-        List<Output> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         own.tell((three.now + 501) * MILLI, effects);
         assertEquals(1, effects.size());
         PoolNews.LimitNear near = (PoolNews.LimitNear) ((Effect.Notify) effects.get(0)).news();

@@ -90,7 +90,7 @@ final class ClaimsMapping implements Mapping {
             if (own == null && read.host() == settings.self() && AssignmentMapping.isNewer(manifest, former)) {
                 former = manifest;
             }
-        } else if (event instanceof Event.VmStarted started && started.vm() != null) {
+        } else if (event instanceof Event.VmStarted started) {
             if (started.outcome() != CallOutcome.TIMED_OUT) {
                 add(started.vm(), out -> out.lines.add("returned", started.outcome() == CallOutcome.DONE));
             }
