@@ -31,8 +31,8 @@ import java.util.Set;
  */
 final class ImageReader {
     /** The Liveset packages that hold only data. Classes with files or threads do not belong in an image. */
-    private static final List<String> PURE =
-            List.of("agent", "quorum", "fencing", "recovery", "failover", "heartbeat", "statefile", "replay", "internal");
+    private static final List<String> PURE = List.of(
+            "agent", "quorum", "fencing", "recovery", "failover", "heartbeat", "statefile", "replay", "internal");
 
     private static final Object NOT_YET = new Object();
 

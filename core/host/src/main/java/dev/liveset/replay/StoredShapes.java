@@ -72,7 +72,10 @@ final class StoredShapes {
         // The stored package of each class. A nested class follows its outer class.
         in("", Edition.class, Generation.class, HostConfig.class, HostId.class, PoolConfig.class, PoolState.class);
         in("", StatefilePlace.class, TimingProof.class, TimingRelation.class, Timings.class, VmId.class);
-        in("", field(TimingProof.class, "bounds").getType(), field(Timings.class, "values").getType());
+        in(
+                "",
+                field(TimingProof.class, "bounds").getType(),
+                field(Timings.class, "values").getType());
         in("agent.", AgentConfig.class, ChangeInput.class, Command.class, Event.class, FateLink.class, Fates.class);
         in("agent.", HealthSettings.class, LifeNote.class, OutageFacts.class);
         in("fencing.", PowerReport.class);
@@ -197,7 +200,8 @@ final class StoredShapes {
 
     private static void named(Class<?> type, String name) {
         NAMES.put(type, ClassShape.OURS + name);
-        CLASSES.computeIfAbsent(ClassShape.OURS + name, key -> new ArrayList<>()).add(type);
+        CLASSES.computeIfAbsent(ClassShape.OURS + name, key -> new ArrayList<>())
+                .add(type);
         in(name + "$", type.getDeclaredClasses());
     }
 

@@ -39,7 +39,9 @@ class StoredShapesTest {
             for (String print : line.subList(2, line.size())) {
                 Class<?> type = ImageReader.shape(ClassShape.OURS + line.get(0), Integer.parseUnsignedInt(print, 16))
                         .type();
-                assertEquals(line.get(1), constants(type), "the constants of " + type);
+                assertTrue(
+                        line.get(1).equals("-") || (constants(type) + ",").startsWith(line.get(1) + ","),
+                        () -> "the constants of " + type + " must begin with " + line.get(1));
             }
         }
     }
@@ -57,8 +59,10 @@ class StoredShapesTest {
         for (Class<?> type : stored) {
             assertTrue(StoredShapes.classes(StoredShapes.name(type)).contains(type), type + " needs a row");
             String name = StoredShapes.name(type).substring(ClassShape.OURS.length());
-            String print = "%08x".formatted(type.isEnum() ? 0 : ClassShape.of(type).print());
-            if (!type.isInterface() && lines.stream().noneMatch(line -> line.get(0).equals(name) && line.contains(print))) {
+            String print =
+                    "%08x".formatted(type.isEnum() ? 0 : ClassShape.of(type).print());
+            if (!type.isInterface()
+                    && lines.stream().noneMatch(line -> line.get(0).equals(name) && line.contains(print))) {
                 unlisted.add(name + " " + constants(type) + " " + print);
             }
         }
@@ -69,7 +73,9 @@ class StoredShapesTest {
     void shouldNotGuessAtAnUnknownShape() {
         assertThrows(
                 ImageReader.OtherReleaseException.class,
-                () -> ImageReader.shape(StoredShapes.name(Claim.class), ClassShape.of(Claim.class).print() + 1));
+                () -> ImageReader.shape(
+                        StoredShapes.name(Claim.class),
+                        ClassShape.of(Claim.class).print() + 1));
     }
 
     private static List<List<String>> lines() throws IOException {

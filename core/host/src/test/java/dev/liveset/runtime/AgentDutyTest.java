@@ -463,7 +463,8 @@ class AgentDutyTest {
                 new Effect.StopVm(vm().vm(), new Permit(0, 1, 0, 7), 2),
                 new Effect.CheckHealth(3),
                 new Effect.RunProbe(6, new Probe(Probe.Kind.PLAN, null)),
-                new Effect.Forward(new CommandPacket(0, 1, 7, 1, CommandPacket.Ticket.NONE, new PoolCommand.PoolOn(), null, "")),
+                new Effect.Forward(
+                        new CommandPacket(0, 1, 7, 1, CommandPacket.Ticket.NONE, new PoolCommand.PoolOn(), null, "")),
                 new ChangeAction.Warn("warning"),
                 new Effect.RestartManagement(4),
                 new Effect.PowerOff(1, 5),
@@ -476,7 +477,10 @@ class AgentDutyTest {
         Set<Class<?>> covered = new HashSet<>();
         for (Effect effect : all) {
             covered.add(effect.getClass());
-            if (!(effect instanceof Effect.SelfFence) && !(effect instanceof Effect.Stopped)) {
+            // This host cannot change its configuration, and the last two effects end it.
+            if (!(effect instanceof ChangeAction
+                    || effect instanceof Effect.SelfFence
+                    || effect instanceof Effect.Stopped)) {
                 agent.next.add(effect);
                 now += TICK;
                 assertTrue(duty.work(0), () -> effect + " was not carried out");

@@ -198,8 +198,7 @@ class ReplayDeterminismTest {
     }
 
     private static boolean usesNewDisk(Effect effect) {
-        return effect instanceof ChangeAction.DiskWork work
-                && work.step() == ChangeAction.DiskWork.Step.USE;
+        return effect instanceof ChangeAction.DiskWork work && work.step() == ChangeAction.DiskWork.Step.USE;
     }
 
     @Test

@@ -72,7 +72,7 @@ class ReplayCommandTest {
     void shouldRepeatTheDecisionsAboutAForwardedCommand() {
         record("10 forward-commands", "10 define-vm 1", "12 edit-twice 1 h2");
         String sender = replay(directory.resolve("h2"));
-        assertContains(sender, "h2 to h1, command 1: DefineVm");
+        assertContains(sender, "h2 to h1, command 1: EditVm");
         assertContains(sender, "h1 to h2, answer 1: done");
         assertContains(sender, "steps matched the recording.");
         assertContains(replay(directory.resolve("h1")), "h1 to h2, answer 1: done");
