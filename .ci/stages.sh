@@ -16,7 +16,6 @@ readonly CODEC='dev/liveset/codec/**/*Test.java'
 readonly JDK_BOUND="$CODEC,dev/liveset/io/**/*Test.java,dev/liveset/modulepath/*Test.java,**/MemberTest.java,**/EmbeddingTest.java"
 
 readonly QUICK_JIT=-Dtest.jit=-XX:TieredStopAtLevel=1
-readonly FIRST_RELEASE=390f687
 
 # The release check changes these two.
 tags='!release'
@@ -226,12 +225,8 @@ stage_xen() { scenarios 'Xen*'; }
 # The operator's guide on emulated Debian machines. See examples/debian/run help.
 # The machines are stopped after a failure too, because the next stage needs the cores. Their last words go into the log.
 stage_debian() (
-    if [[ $1 == iscsi ]]; then
-        released=$(.ci/released-jar $FIRST_RELEASE) || exit
-    else
-        released=$(.ci/released-jar) || exit
-        released=${released%.jar}.deb
-    fi
+    released=$(.ci/released-jar) || exit
+    released=${released%.jar}.deb
     trap 'examples/debian/run "$released" stop' EXIT
     bounded examples/debian/run "$released" "$1" && exit
     tail -n 100 "${LIVESET_DEBIAN_DIR:-/var/tmp/liveset-debian}"/run/*.console

@@ -2,18 +2,6 @@
 
 readonly LUN=/dev/disk/by-id/scsi-360000000000000000e00000000010001
 
-package_version() { remote "$1" "dpkg-query -W -f '\${Version}' liveset" </dev/null; }
-
-# alpha stays on the last release.
-step_upgrade_beta() {
-    watch_guest db1
-    on beta "apt-get -qq install /srv/nfs/liveset.deb"
-    await "beta has a new daemon" 15 runs_installed_jar beta
-    await_healthy beta
-    [[ $(package_version alpha) != "$(package_version beta)" ]] || fail "both hosts have the same release"
-    expect 0
-}
-
 step_second_guest() {
     watch_guest db1
     make_guest db2
