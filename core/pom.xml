@@ -102,52 +102,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <artifactId>maven-shade-plugin</artifactId>
-                <executions>
-                    <!-- These modules in one jar. It replaces the jar of 0.1.0 on a hand-written class path. -->
-                    <execution>
-                        <id>all</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>shade</goal>
-                        </goals>
-                        <configuration>
-                            <shadedArtifactAttached>true</shadedArtifactAttached>
-                            <shadedClassifierName>all</shadedClassifierName>
-                            <artifactSet>
-                                <includes>
-                                    <include>dev.liveset:*</include>
-                                    <!-- Such a class path has no JSON library, and may have another version of this one. -->
-                                    <include>com.fasterxml.jackson.core:jackson-core</include>
-                                </includes>
-                            </artifactSet>
-                            <relocations>
-                                <relocation>
-                                    <pattern>com.fasterxml.jackson</pattern>
-                                    <shadedPattern>dev.liveset.etcd.jackson</shadedPattern>
-                                </relocation>
-                            </relocations>
-                            <filters combine.children="append">
-                                <filter>
-                                    <artifact>com.fasterxml.jackson.core:jackson-core</artifact>
-                                    <excludes>
-                                        <exclude>META-INF/services/**</exclude>
-                                        <exclude>META-INF/versions/**</exclude>
-                                    </excludes>
-                                </filter>
-                            </filters>
-                            <transformers>
-                                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                                    <manifestEntries>
-                                        <Implementation-Version>${project.version}</Implementation-Version>
-                                    </manifestEntries>
-                                </transformer>
-                            </transformers>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 
@@ -286,17 +240,11 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The jars with a classifier get their own sources. -->
+        <!-- The contract jar gets its own sources. -->
         <profile>
             <id>release</id>
             <build>
                 <plugins>
-                    <plugin>
-                        <artifactId>maven-shade-plugin</artifactId>
-                        <configuration>
-                            <createSourcesJar>true</createSourcesJar>
-                        </configuration>
-                    </plugin>
                     <plugin>
                         <artifactId>maven-source-plugin</artifactId>
                         <executions>

@@ -103,12 +103,6 @@
                 <groupId>dev.liveset</groupId>
                 <artifactId>liveset-core</artifactId>
                 <version>${project.version}</version>
-                <classifier>all</classifier>
-            </dependency>
-            <dependency>
-                <groupId>dev.liveset</groupId>
-                <artifactId>liveset-core</artifactId>
-                <version>${project.version}</version>
                 <type>test-jar</type>
                 <classifier>contract</classifier>
             </dependency>
