@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.examples.ToolProcess;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolClient;
-import dev.liveset.member.control.SocketClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.DeflaterOutputStream;
@@ -133,19 +131,6 @@ class SetupIT extends CreatedPoolTest {
         assertFalse(report.contains("too tight"), report);
     }
 
-    private void assertEarlierRequests() throws IOException {
-        String line = NEW_ID + " memory=64 name=earlier";
-        assertEquals("0\nearlier", ask("vm\tcheck\t" + line));
-        assertEquals("0\nearlier was added to the pool.", ask("vm\timport\t" + line));
-        assertSays("0\nNo migration is planned.", ask("rebalance\tmoves"));
-        assertSays("0\n", ask("why-all\talpha"));
-    }
-
-    private String ask(String request) throws IOException {
-        return SocketClient.ask(directory.resolve("alpha"), request, Duration.ofSeconds(60))
-                .strip();
-    }
-
     @Test
     void shouldCreateAPoolProtectARunningVmAndAddAHost() throws Exception {
         Path shared = directory.resolve("shared");
@@ -179,11 +164,11 @@ class SetupIT extends CreatedPoolTest {
         assertSays("There is no VM", run(1, "alpha", "vm", "unprotect", "test"));
         assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "shutdown-timeout=5min"));
         assertFalse(alpha.output().contains("test stopped"), alpha::output);
-        assertEarlierRequests();
 
         assertSays("has not joined", setUp(1, "beta", "alpha", "127.0.0.42", "pool", "join", token));
         assertFalse(Files.exists(Path.of(config("beta"))));
-        setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", asOfRelease2(token));
+        assertSays("For a new one", setUp(1, "beta", "beta", "127.0.0.42", "pool", "join", asOfRelease2(token)));
+        setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", token);
         start("beta");
         assertSays("was added", setUp(0, "beta", "beta", "127.0.0.42", "pool", "join", token));
 

@@ -32,14 +32,10 @@ public enum Verb {
             Needs.VMS,
             "rebalance [--apply]",
             "Shows the fewest migrations that restore the VMs' placement rules and even out the hosts' memory use."),
-    CONFIRM_DEAD(
-            Needs.NOTHING,
-            "confirm-dead|confirm-off HOST [INCARNATION]",
-            """
+    CONFIRM_DEAD(Needs.NOTHING, "confirm-dead HOST [INCARNATION]", """
             Confirms that a host is powered off, so that its VMs can start elsewhere.
             Check first: if the host is still running, its VMs will run twice and corrupt their disks.
-            Name an earlier incarnation only if 'liveset fate' asks for that.""",
-            "host-declare-dead " + Xe.HOST + " force=true"),
+            Name an earlier incarnation only if 'liveset fate' asks for that.""", "host-declare-dead " + Xe.HOST + " force=true"),
     ALERT_TEST(Needs.NOTHING, "alert test", """
             Has the local daemon send the alert LIVESET_TEST through its alert program, as raised and then as over.
             Exits with 1 if the program is missing or fails.

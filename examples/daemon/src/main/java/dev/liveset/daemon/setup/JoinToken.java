@@ -1,6 +1,5 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.member.Invitation;
 import java.io.ByteArrayInputStream;
@@ -10,7 +9,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -75,13 +73,7 @@ record JoinToken(Settings shared, Invitation invitation) {
                 for (int at = 1; at + 1 < fields.size(); at += 2) {
                     shared.set(fields.get(at), fields.get(at + 1));
                 }
-                // A token of 0.2.0 has the lines of the key file here, and so can invite its own machine.
-                String first = fields.get(0);
-                return new JoinToken(
-                        shared,
-                        first.endsWith("\n")
-                                ? Invitation.forAny(1, PoolKeys.parse(first), Instant.MAX)
-                                : Invitation.parse(first));
+                return new JoinToken(shared, Invitation.parse(fields.get(0)));
             } catch (IOException | IllegalArgumentException e) {
                 // Reported below.
             }
