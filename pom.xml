@@ -576,12 +576,6 @@
                     <plugin>
                         <artifactId>maven-source-plugin</artifactId>
                         <version>${source-plugin.version}</version>
-                        <configuration>
-                            <excludes>
-                                <!-- The simulator's copies of what is there already. -->
-                                <exclude>META-INF/sources/**</exclude>
-                            </excludes>
-                        </configuration>
                         <executions>
                             <execution>
                                 <goals>

@@ -238,15 +238,14 @@ class ArchitectureTest {
                             "io.libvirt.files",
                             "io.libvirt.home",
                             "io.libvirt.checks")),
-            Map.entry("sim.xhad", Set.of("")),
             Map.entry("sim.parts", A_HOST),
             Map.entry(
-                    "sim.world", and(A_HOST, "recovery.runs", "member", "recovery.settings", "sim.xhad", "sim.parts")),
+                    "sim.world", and(A_HOST, "recovery.runs", "member", "recovery.settings", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults")),
             Map.entry(
                     "sim.stories",
-                    and(A_HOST, "member", "sim.xhad", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
+                    and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
             Map.entry(
                     "sim.pairs",
                     and(A_HOST, "member", "sim.checkers", "sim.parts", "sim.world", "sim.faults", "sim.stories")),
@@ -255,7 +254,6 @@ class ArchitectureTest {
                     and(
                             A_HOST,
                             "member",
-                            "sim.xhad",
                             "sim.parts",
                             "sim.world",
                             "sim.faults",

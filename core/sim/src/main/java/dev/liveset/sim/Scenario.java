@@ -4,21 +4,17 @@ import dev.liveset.PoolConfig;
 import dev.liveset.sim.stories.RunSummary;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A scripted simulation: a pool, a timeline of faults and expectations, and optionally a planted bug. One scenario
- * folder can describe several scenarios; see {@link #of}.
+ * A scripted simulation: a pool, and a timeline of faults and expectations. One scenario folder can describe several
+ * scenarios; see {@link #of}.
  *
  * @param name distinguishes this scenario from others in the same folder; empty if it is the only one
  * @param pool the configuration of the simulated pool
  * @param settings the background delays and error rates
  * @param seed determines everything that the timeline leaves open, such as how long a boot takes
- * @param bug the bug planted in every host, or {@link PlantedBug#NONE}
- * @param brokenBy the names of the simulator's invariant checkers, at least one of which must detect the planted bug;
- *     empty if no invariant may be violated
  * @param timeline the script of faults and expectations, one line per entry
  * @param beginSeconds the virtual time at which the scripted part of the timeline begins, in seconds
  */
@@ -28,15 +24,12 @@ public record Scenario(
         PoolConfig pool,
         SimSettings settings,
         long seed,
-        PlantedBug bug,
-        Set<String> brokenBy,
         List<String> timeline,
         double beginSeconds) {
     private static final int MANY_HOSTS = 8;
 
     public Scenario {
         timeline = List.copyOf(timeline);
-        brokenBy = Set.copyOf(brokenBy);
     }
 
     /**
@@ -57,8 +50,6 @@ public record Scenario(
      *   <li>{@code power}: {@code none}, or {@code fenced} for a power fencer on every host.
      *   <li>{@code each.NAME}: values for {@code $NAME} in the timeline, separated by commas or spaces. Each value
      *       produces one scenario.
-     *   <li>{@code rule} and {@code broken-by}: add a scenario with the {@link PlantedBug} named by {@code rule}. One
-     *       of the checkers named by {@code broken-by} must detect it.
      * </ul>
      *
      * @throws dev.liveset.LivesetException if the input is invalid; the message says why
@@ -77,23 +68,9 @@ public record Scenario(
         return new ScenarioReader(setup, timeline, place).scenarios();
     }
 
-    Scenario withBug(PlantedBug planted, Set<String> checkers) {
-        String other = name.isEmpty() ? planted.words() : name + "-" + planted.words();
-        return new Scenario(other, pool, settings, seed, planted, checkers, timeline, beginSeconds);
-    }
-
     /** Runs the scenario. The report contains the first invariant or expectation that was violated, if any. */
     public RunReport play() {
-        return new Simulation(pool, settings).withBug(bug).play(timeline, seed);
-    }
-
-    /**
-     * Returns whether the report shows the expected outcome: no violation or, if a bug was planted, a violation found
-     * by one of the checkers in {@link #brokenBy()}.
-     */
-    public boolean holds(RunReport report) {
-        Violation violation = report.violation();
-        return brokenBy.isEmpty() ? violation == null : violation != null && brokenBy.contains(violation.checker());
+        return new Simulation(pool, settings).play(timeline, seed);
     }
 
     /**

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 /** Makes scenarios of a setup and a timeline, as {@link Scenario#of} describes them. */
 final class ScenarioReader {
     private static final Set<String> KEYS = Set.of(
-            "hosts", "seed", "vms", "networks", "late-writes", "timings", "policy", "power", "rule", "broken-by");
+            "hosts", "seed", "vms", "networks", "late-writes", "timings", "policy", "power");
     private static final String EACH = "each.";
 
     private final Map<String, String> setup;
@@ -44,16 +44,7 @@ final class ScenarioReader {
                                 + " and each.NAME");
             }
         }
-        List<Scenario> scenarios = new ArrayList<>();
-        for (Map<String, String> choice : choices()) {
-            Scenario scenario = scenario(choice);
-            scenarios.add(scenario);
-            if (setup.containsKey("rule")) {
-                scenarios.add(scenario.withBug(
-                        bug(), Set.of(setup.getOrDefault("broken-by", "").split("\\s+", -1))));
-            }
-        }
-        return scenarios;
+        return choices().stream().map(this::scenario).toList();
     }
 
     private Scenario scenario(Map<String, String> choice) {
@@ -78,8 +69,6 @@ final class ScenarioReader {
                 pool(hosts).withPolicy(policy(choice.get("policy"))),
                 settings().withNetworks(networks).withLateWrites(Duration.ofSeconds(late)),
                 number("seed", setup.getOrDefault("seed", "1"), 0, Integer.MAX_VALUE),
-                PlantedBug.NONE,
-                Set.of(),
                 lines,
                 vms == null ? 0 : ScenarioPreamble.SECONDS * stretch());
     }
@@ -129,15 +118,6 @@ final class ScenarioReader {
             }
         });
         return String.join("-", words);
-    }
-
-    private PlantedBug bug() {
-        for (PlantedBug bug : PlantedBug.values()) {
-            if (bug.words().equals(setup.get("rule"))) {
-                return bug;
-            }
-        }
-        throw wrong("rule", "is '" + setup.get("rule") + "', which is not a rule that can be broken");
     }
 
     private PoolConfig pool(int hosts) {

@@ -24,7 +24,7 @@ class AgentRestartsTest {
     /** The naive way: the new agent counts the watchdog's time from when it has taken it up. */
     @Test
     void shouldSeeAnAgentThatFeedsBeforeItKnowsWhatTheFormerHasLeft() {
-        Simulation broken = simulation(3).withBug(PlantedBug.FED_BEFORE_THE_FORMER_IS_KNOWN);
+        BrokenSimulation broken = PlantedBug.FED_BEFORE_THE_FORMER_IS_KNOWN.in(simulation(3));
         Violation seen = null;
         for (long seed = 1; seed <= 20 && seen == null; seed++) {
             seen = broken.run(seed).violation();
@@ -51,7 +51,7 @@ class AgentRestartsTest {
         RunReport report = ours.play(timeline, 1);
         assertNull(report.violation(), () -> String.join("\n", report.story()));
         assertFalse(hasGoneOn(report), () -> String.join("\n", report.story()));
-        assertTrue(hasGoneOn(ours.withBug(PlantedBug.GOES_ON_AFTER_A_FENCE).play(timeline, 1)));
+        assertTrue(hasGoneOn(PlantedBug.GOES_ON_AFTER_A_FENCE.in(ours).play(timeline, 1)));
     }
 
     @Test
@@ -72,7 +72,7 @@ class AgentRestartsTest {
         for (long seed = 1; seed <= 10; seed++) {
             RunReport report = ours.play(timeline, seed);
             assertNull(report.violation(), () -> String.join("\n", report.story()));
-            Violation planted = ours.withBug(PlantedBug.FORMER_START_FORGOTTEN)
+            Violation planted = PlantedBug.FORMER_START_FORGOTTEN.in(ours)
                     .play(timeline, seed)
                     .violation();
             isCaught |= planted != null && planted.checker().equals("AssignedUnclaimed");

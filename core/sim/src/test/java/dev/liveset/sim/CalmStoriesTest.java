@@ -1,5 +1,6 @@
 package dev.liveset.sim;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -100,7 +101,7 @@ class CalmStoriesTest {
         return dynamicTest(story + ", " + hosts + " hosts, " + policy, () -> {
             for (Scenario scenario : scenarios(story, hosts, policy)) {
                 RunReport report = scenario.play();
-                assertTrue(scenario.holds(report), () -> report.violation() + "\n" + String.join("\n", report.story()));
+                assertNull(report.violation(), () -> report.violation() + "\n" + String.join("\n", report.story()));
             }
         });
     }

@@ -281,9 +281,7 @@ class EditionsTest {
 
     @Test
     void shouldSeeAHostThatOutlivesItsNewTimings() {
-        Simulation broken = new Simulation(SimPools.fast(3), SimSettings.rough())
-                .withChanges()
-                .withBug(PlantedBug.FORMER_TIMINGS_FORGOTTEN);
+        BrokenSimulation broken = PlantedBug.FORMER_TIMINGS_FORGOTTEN.in(new Simulation(SimPools.fast(3), SimSettings.rough()).withChanges());
         Violation seen = null;
         for (long seed = 1; seed <= 40 && seen == null; seed++) {
             seen = broken.run(seed).violation();

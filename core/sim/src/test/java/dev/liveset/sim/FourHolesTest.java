@@ -63,7 +63,7 @@ class FourHolesTest {
         Simulation ours = new Simulation(pool, SimSettings.calm());
         List<String> broken = new ArrayList<>();
         for (long seed = 1; seed <= Campaign.share(SEEDS) || broken.isEmpty() && seed <= SEEDS; seed++) {
-            Violation violation = ours.withBug(original).play(timeline, seed).violation();
+            Violation violation = original.in(ours).play(timeline, seed).violation();
             if (violation != null) {
                 broken.add(violation.checker());
             }

@@ -3,7 +3,6 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,7 @@ class InvariantsTest {
     })
     void shouldStopTheAgent(PlantedBug bug, int hosts, long first, String invariant) {
         BrokenSimulation simulation = new BrokenSimulation(
-                BrokenClasses.withInvariants(bug.edits()), SimPools.fast(hosts), SimSettings.rough(), List.of());
+                BrokenClasses.withInvariants(bug.edits()), new Simulation(SimPools.fast(hosts), SimSettings.rough()));
 
         Violation found = LongStream.range(first, first + 20)
                 .mapToObj(seed -> simulation.run(seed).violation())

@@ -51,7 +51,7 @@ class ManyHostsLostTest {
 
     @Test
     void shouldLoseSurvivorsThatReadAllLastWordsFirst() {
-        Simulation planted = pool(64).withBug(PlantedBug.LAST_WORDS_READ_FIRST);
+        BrokenSimulation planted = PlantedBug.LAST_WORDS_READ_FIRST.in(pool(64));
         assertEquals(
                 "Expectations",
                 planted.play(timeline(64, 40, true), 1).violation().checker());

@@ -44,7 +44,7 @@ class MisconfiguredHostsTest {
     void shouldSeeABugThatIsBack(PlantedBug bug, int hosts, int first, int atMost) {
         Simulation ours = simulation(hosts);
         for (long seed = first; seed < first + atMost; seed++) {
-            Violation violation = ours.withBug(bug).run(seed).violation();
+            Violation violation = bug.in(ours).run(seed).violation();
             if (violation != null) {
                 Violation without = ours.run(seed).violation();
                 assertNull(without, () -> "without the bug: " + without);
@@ -77,7 +77,7 @@ class MisconfiguredHostsTest {
         RunReport report = ours.play(timeline, 1);
         assertNull(report.violation(), () -> String.join("\n", report.story()));
         Violation violation =
-                ours.withBug(PlantedBug.COPY_DOES_NOT_WAIT).play(timeline, 1).violation();
+                PlantedBug.COPY_DOES_NOT_WAIT.in(ours).play(timeline, 1).violation();
         assertEquals("FencedIsDead", violation.checker());
     }
 
@@ -130,7 +130,7 @@ class MisconfiguredHostsTest {
                 "66 expect-answer DONE"));
         RunReport report = ours.play(timeline, 1);
         assertNull(report.violation(), () -> String.join("\n", report.story()));
-        assertNotNull(ours.withBug(PlantedBug.ROOM_ON_THE_DISK_NOT_ASKED)
+        assertNotNull(PlantedBug.ROOM_ON_THE_DISK_NOT_ASKED.in(ours)
                 .play(timeline, 1)
                 .violation());
     }

@@ -8,6 +8,7 @@ import dev.liveset.Timings;
 import dev.liveset.sim.faults.MixedScheduleGenerator;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.world.PoolComposition;
+import dev.liveset.sim.world.XhadProcess;
 import dev.liveset.sim.xhad.XhadTimings;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -51,14 +52,14 @@ class MixedSchedulesTest {
     }
 
     private static void keepsSafe(PoolConfig pool, int schedules) {
-        Campaign.play(schedules, new Simulation(pool, SimSettings.roughMixed()).besideXhad(), "evictions by ours");
+        Campaign.play(schedules, new MixedSimulation(pool, SimSettings.roughMixed())::run, "evictions by ours");
     }
 
     @Test
     void shouldTellTheSameStoryForTheSameSeed() {
         Schedule schedule =
                 new MixedScheduleGenerator(SimPools.provenInterop(3), SimSettings.roughMixed(), 7).generate();
-        PoolComposition makeup = PoolComposition.mixed(
+        PoolComposition makeup = XhadProcess.on(
                 0b011, XhadTimings.of(SimPools.provenInterop(3).timings()));
         RunReport first = new MixedRun(schedule, makeup, true).run();
         RunReport second = new MixedRun(schedule, makeup, true).run();

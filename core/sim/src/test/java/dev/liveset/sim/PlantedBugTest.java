@@ -140,7 +140,7 @@ class PlantedBugTest {
         assertNull(ours.play(timeline, 1).violation());
         assertEquals(
                 "RemovedIsDead",
-                ours.withBug(PlantedBug.MAJORITY_NOT_ASKED)
+                PlantedBug.MAJORITY_NOT_ASKED.in(ours)
                         .play(timeline, 1)
                         .violation()
                         .checker());
@@ -161,7 +161,7 @@ class PlantedBugTest {
         Simulation ours = simulation(PlantedBug.VACANT_PLACE_COUNTS, 3);
         assertNull(ours.play(timeline, 1).violation());
         assertNotNull(
-                ours.withBug(PlantedBug.VACANT_PLACE_COUNTS).play(timeline, 1).violation());
+                PlantedBug.VACANT_PLACE_COUNTS.in(ours).play(timeline, 1).violation());
     }
 
     @Test
@@ -177,7 +177,7 @@ class PlantedBugTest {
     private static void isSeen(Simulation ours, PlantedBug bug, long first, int atMost, String checker) {
         List<String> others = new ArrayList<>();
         for (long seed = first; seed < first + atMost; seed++) {
-            Violation violation = ours.withBug(bug).run(seed).violation();
+            Violation violation = bug.in(ours).run(seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 System.out.println(bug + " is first seen in schedule " + seed);
                 Violation without = ours.run(seed).violation();
@@ -326,7 +326,7 @@ class PlantedBugTest {
         for (long seed = first; seed < first + DIRECTED_SEEDS; seed++) {
             RunReport without = ours.play(timeline, seed);
             assertNull(without.violation(), () -> String.join("\n", without.story()));
-            Violation violation = ours.withBug(bug).play(timeline, seed).violation();
+            Violation violation = bug.in(ours).play(timeline, seed).violation();
             if (violation != null && checker.equals(violation.checker())) {
                 System.out.println(bug + " is first seen in schedule " + seed);
                 return;
@@ -354,7 +354,7 @@ class PlantedBugTest {
         RunReport without = ours.play(timeline, 1);
         assertNull(without.violation(), () -> String.join("\n", without.story()));
         Violation violation =
-                ours.withBug(PlantedBug.FED_WITHOUT_CAP).play(timeline, 1).violation();
+                PlantedBug.FED_WITHOUT_CAP.in(ours).play(timeline, 1).violation();
         assertEquals("Expectations", violation.checker());
     }
 
@@ -369,11 +369,11 @@ class PlantedBugTest {
     void shouldCountTheEventsOnlyOfAFailureThatKeepsThePoolSafe() {
         Simulation sound = new Simulation(SimPools.fast(2), SimSettings.rough());
 
-        int events = sound.withBug(PlantedBug.ANSWER_NOT_AWAITED)
+        int events = PlantedBug.ANSWER_NOT_AWAITED.in(sound)
                 .eventsOfSafeFailure(1)
                 .orElseThrow();
         assertTrue(events >= 1 && events <= 3, () -> events + " events");
-        assertTrue(sound.withBug(PlantedBug.CLAIM_AFTER_START)
+        assertTrue(PlantedBug.CLAIM_AFTER_START.in(sound)
                 .eventsOfSafeFailure(1)
                 .isEmpty());
         assertTrue(sound.eventsOfSafeFailure(1).isEmpty());
@@ -382,9 +382,7 @@ class PlantedBugTest {
     @Test
     @Tag("release")
     void shouldNotCallASilentlyLostCommandSafe() {
-        Simulation broken = simulation(PlantedBug.RESTORE_NOT_NOTICED, 3)
-                .withBug(PlantedBug.RESTORE_NOT_NOTICED)
-                .withOperations();
+        BrokenSimulation broken = PlantedBug.RESTORE_NOT_NOTICED.in(simulation(PlantedBug.RESTORE_NOT_NOTICED, 3).withOperations());
         long seed = LongStream.range(54, 54 + OPERATION_SEEDS)
                 .filter(each -> String.valueOf(broken.run(each).violation()).contains("undone without a warning"))
                 .findFirst()
@@ -396,7 +394,7 @@ class PlantedBugTest {
 
     @Test
     void shouldExplainAFailureByItsShortestScheduleAndItsStory() {
-        Simulation broken = new Simulation(SimPools.fast(2), SimSettings.rough()).withBug(PlantedBug.CLAIM_AFTER_START);
+        BrokenSimulation broken = PlantedBug.CLAIM_AFTER_START.in(new Simulation(SimPools.fast(2), SimSettings.rough()));
         List<String> lines = broken.explain(1);
         assertTrue(lines.get(0).contains("ClaimBeforeStart"), lines::toString);
         assertTrue(lines.stream().anyMatch(line -> line.contains("VIOLATION")), lines::toString);

@@ -19,9 +19,9 @@ import org.opentest4j.AssertionFailedError;
 @Tag("slow")
 @Tag("planted")
 class PlantedLeaseTest {
-    private static final String LEASE = "agent/watchdog/Lease";
-    private static final String ECHOES = "agent/watchdog/HeardByPeers";
-    private static final String GRACE = "quorum/StorageGrace";
+    private static final String LEASE = "Lease";
+    private static final String ECHOES = "HeardByPeers";
+    private static final String GRACE = "StorageGrace";
 
     static Stream<Arguments> bugs() {
         return Stream.of(
@@ -79,7 +79,7 @@ class PlantedLeaseTest {
     }
 
     private static Arguments entries(String method, String text, String replacement) {
-        return arguments(SectionEntriesTest.class, method, edit("agent/watchdog/SectionEntries", text, replacement));
+        return arguments(SectionEntriesTest.class, method, edit("SectionEntries", text, replacement));
     }
 
     private static Arguments grace(String method, String text, String replacement) {

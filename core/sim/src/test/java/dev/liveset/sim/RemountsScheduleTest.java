@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @Tag("planted")
 class RemountsScheduleTest {
-    private static final String AGREEMENT = "runtime/disk/DiskAgreement";
-    private static final String ASSEMBLY = "runtime/Assembly";
+    private static final String AGREEMENT = "DiskAgreement";
+    private static final String ASSEMBLY = "Assembly";
     private static final int MOST_SEEDS = 150;
 
     /** Each has the first seed to try, and the checker that must see it. */
@@ -28,14 +28,14 @@ class RemountsScheduleTest {
         NEW_AGENT_FORGETS_THE_OUTAGE(
                 22,
                 "Expectations",
-                "quorum/StorageGrace",
+                "StorageGrace",
                 "void goOn(long nowNanos) {",
                 "void goOn(long nowNanos) { if (true) return;"),
         MAJORITY_LEASE_UNLIMITED(
-                3, "NoDisjointLivesets", "agent/watchdog/Lease", "byAnyNanos <= outageLimitNanos()", "true"),
+                3, "NoDisjointLivesets", "Lease", "byAnyNanos <= outageLimitNanos()", "true"),
         LATE_WRITES_NOT_AWAITED(
-                3, "NoDisjointLivesets", "agent/watchdog/Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
-        WAIT_FROM_THE_DEADLINE(82, "NoDisjointLivesets", "agent/watchdog/Lease", "!snapshot.hasHangingWrite", "true");
+                3, "NoDisjointLivesets", "Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
+        WAIT_FROM_THE_DEADLINE(82, "NoDisjointLivesets", "Lease", "!snapshot.hasHangingWrite", "true");
 
         private final long firstSeed;
         private final String checker;
@@ -61,15 +61,13 @@ class RemountsScheduleTest {
         PoolConfig pool = SimPools.fast(3)
                 .withPolicy(
                         bug == Bug.MAJORITY_LEASE_UNLIMITED ? PoolConfig.Policy.MAJORITY : PoolConfig.Policy.XENSERVER);
-        BrokenSimulation broken = new BrokenSimulation(
-                BrokenClasses.withInvariants(List.of(bug.edit)), pool, SimSettings.rough(), List.of("withRemounts"));
+        Simulation sound = new Simulation(pool, SimSettings.rough()).withRemounts();
+        BrokenSimulation broken = new BrokenSimulation(BrokenClasses.withInvariants(List.of(bug.edit)), sound);
         List<String> others = new ArrayList<>();
         for (long seed = bug.firstSeed; seed < bug.firstSeed + MOST_SEEDS; seed++) {
             Violation violation = broken.run(seed).violation();
             if (violation != null && violation.checker().equals(bug.checker)) {
-                assertNull(new Simulation(pool, SimSettings.rough())
-                        .withRemounts()
-                        .run(seed)
+                assertNull(sound.run(seed)
                         .violation());
                 return;
             } else if (violation != null) {

@@ -12,11 +12,12 @@ import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.faults.Verb;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -55,6 +56,28 @@ class ScenarioTest {
             "bad-block-under-a-dead-host",
             "master-and-another-host-die-together");
 
+    /**
+     * A scenario as it is written, or with a planted bug.
+     *
+     * @param bug null if none is planted
+     * @param brokenBy the checkers, one of which must detect the bug
+     */
+    private record Variant(Scenario scenario, PlantedBug bug, Set<String> brokenBy) {
+        String name() {
+            return bug == null ? scenario.name() : (scenario.name().isEmpty() ? "" : scenario.name() + "-") + bug.words();
+        }
+
+        RunReport play(List<String> timeline, long seed) {
+            Simulation sound = new Simulation(scenario.pool(), scenario.settings());
+            return bug == null ? sound.play(timeline, seed) : bug.in(sound).play(timeline, seed);
+        }
+
+        boolean holds(RunReport report) {
+            Violation violation = report.violation();
+            return bug == null ? violation == null : violation != null && brokenBy.contains(violation.checker());
+        }
+    }
+
     @TestFactory
     Stream<DynamicNode> scenariosOfTheReadme() throws IOException {
         assertTrue(folders().containsAll(OF_THE_README));
@@ -64,30 +87,26 @@ class ScenarioTest {
     @Tag("slow")
     @TestFactory
     Stream<DynamicNode> otherScenarios() throws IOException {
-        return scenarios((folder, scenario) -> !isQuick(folder, scenario) && scenario.bug() == PlantedBug.NONE);
+        return scenarios((folder, variant) -> !isQuick(folder, variant) && variant.bug() == null);
     }
 
     @Tag("slow")
     @Tag("planted")
     @TestFactory
     Stream<DynamicNode> scenariosWithABug() throws IOException {
-        return scenarios((folder, scenario) -> scenario.bug() != PlantedBug.NONE);
+        return scenarios((folder, variant) -> variant.bug() != null);
     }
 
-    private static boolean isQuick(String folder, Scenario scenario) {
-        return OF_THE_README.contains(folder) && scenario.pool().hostCount() <= 3 && scenario.bug() == PlantedBug.NONE;
+    private static boolean isQuick(String folder, Variant variant) {
+        return OF_THE_README.contains(folder) && variant.scenario().pool().hostCount() <= 3 && variant.bug() == null;
     }
 
-    private static Stream<DynamicNode> scenarios(BiPredicate<String, Scenario> chosen) throws IOException {
+    private static Stream<DynamicNode> scenarios(BiPredicate<String, Variant> chosen) throws IOException {
         return folders().stream()
                 .filter(folder -> folder.matches(ONLY))
                 .map(folder -> dynamicContainer(
                         folder,
-                        scenarios(folder).stream()
-                                .filter(scenario -> chosen.test(folder, scenario))
-                                .map(scenario -> dynamicTest(
-                                        scenario.name().isEmpty() ? folder : scenario.name(),
-                                        () -> play(folder, scenario)))));
+                        variants(folder).stream().filter(variant -> chosen.test(folder, variant)).map(variant -> dynamicTest(variant.name().isEmpty() ? folder : variant.name(), () -> play(folder, variant)))));
     }
 
     @Test
@@ -108,13 +127,12 @@ class ScenarioTest {
         Matcher readme =
                 FOLDER_README.matcher(Files.readString(FOLDER.resolve(folder).resolve("README.md")));
         assertTrue(readme.matches(), () -> folder + "/README.md needs a title, a text, and a paragraph \"Rules: ...\"");
-        Properties setup = new Properties();
-        setup.load(new StringReader(Files.readString(FOLDER.resolve(folder).resolve("setup.properties"))));
+        Map<String, String> setup = properties(FOLDER.resolve(folder).resolve("setup.properties"));
         return "| [%s](%s/README.md) | %s | %s | %s |\n"
                 .formatted(
                         folder,
                         folder,
-                        setup.getProperty("hosts", "3").replaceAll("[, ]+", ", "),
+                        setup.getOrDefault("hosts", "3").replaceAll("[, ]+", ", "),
                         readme.group(2).replace('\n', ' '),
                         readme.group(1));
     }
@@ -134,7 +152,7 @@ class ScenarioTest {
     void shouldHaveNoHistoryOfAScenarioThatIsGone() throws IOException {
         for (String folder : folders()) {
             Set<String> names = new TreeSet<>();
-            scenarios(folder).forEach(scenario -> names.add(golden(scenario)));
+            variants(folder).forEach(variant -> names.add(golden(variant)));
             try (Stream<Path> files = Files.list(FOLDER.resolve(folder))) {
                 Set<String> there = new TreeSet<>();
                 files.map(file -> file.getFileName().toString())
@@ -169,28 +187,53 @@ class ScenarioTest {
         }
     }
 
-    private static List<Scenario> scenarios(String folder) {
+    private static Map<String, String> properties(Path file) {
         Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(FOLDER.resolve(folder).resolve("setup.properties"))) {
+        try (Reader reader = Files.newBufferedReader(file)) {
             properties.load(reader);
-            Map<String, String> setup = new TreeMap<>();
-            properties.stringPropertyNames().forEach(key -> setup.put(key, properties.getProperty(key)));
-            return Scenario.of(setup, Files.readAllLines(FOLDER.resolve(folder).resolve("timeline.txt")));
         } catch (IOException e) {
-            throw new IllegalStateException(folder + " has no setup or no timeline", e);
+            throw new UncheckedIOException(e);
+        }
+        Map<String, String> values = new TreeMap<>();
+        properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
+        return values;
+    }
+
+    private static List<Scenario> scenarios(String folder) {
+        try {
+            return Scenario.of(
+                    properties(FOLDER.resolve(folder).resolve("setup.properties")),
+                    Files.readAllLines(FOLDER.resolve(folder).resolve("timeline.txt")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static String golden(Scenario scenario) {
-        return scenario.name().isEmpty() ? "golden.log" : scenario.name() + ".log";
+    private static List<Variant> variants(String folder) {
+        Path file = FOLDER.resolve(folder).resolve("planted.properties");
+        List<Variant> variants = new ArrayList<>();
+        for (Scenario scenario : scenarios(folder)) {
+            variants.add(new Variant(scenario, null, Set.of()));
+            if (Files.exists(file)) {
+                Map<String, String> planted = properties(file);
+                PlantedBug bug = PlantedBug.valueOf(planted.get("rule").toUpperCase(Locale.ROOT).replace('-', '_'));
+                variants.add(new Variant(scenario, bug, Set.of(planted.get("broken-by").split("[,\\s]+", -1))));
+            }
+        }
+        return variants;
     }
 
-    private static void play(String folder, Scenario scenario) throws IOException {
-        RunReport report = scenario.play();
-        Path golden = FOLDER.resolve(folder).resolve(golden(scenario));
+    private static String golden(Variant variant) {
+        return variant.name().isEmpty() ? "golden.log" : variant.name() + ".log";
+    }
+
+    private static void play(String folder, Variant variant) throws IOException {
+        Scenario scenario = variant.scenario();
+        RunReport report = variant.play(scenario.timeline(), scenario.seed());
+        Path golden = FOLDER.resolve(folder).resolve(golden(variant));
         List<String> history = scenario.history(report);
         assertTrue(
-                scenario.holds(report),
+                variant.holds(report),
                 () -> (report.violation() == null ? "no violation" : report.violation()) + "\n"
                         + String.join("\n", report.story()));
         if (WRITE) {
@@ -201,27 +244,17 @@ class ScenarioTest {
                 gist(history),
                 "the story is another one; when it is as good, write it anew with -Dliveset.scenarios.write=true");
         assertFalse(history.isEmpty());
-        playOnConcurrentDisks(scenario);
+        playOnConcurrentDisks(variant);
     }
 
     /** A scenario that is timed for serial disks also runs without them, with the seed that its comment may name. */
-    private static void playOnConcurrentDisks(Scenario serial) {
+    private static void playOnConcurrentDisks(Variant variant) {
+        Scenario serial = variant.scenario();
         for (String line : serial.timeline()) {
             Matcher option = SERIAL.matcher(line);
             if (option.matches()) {
-                Scenario twin = new Scenario(
-                        serial.name(),
-                        serial.pool(),
-                        serial.settings(),
-                        option.group(1) == null ? serial.seed() : Long.parseLong(option.group(1)),
-                        serial.bug(),
-                        serial.brokenBy(),
-                        serial.timeline().stream()
-                                .filter(other -> !other.equals(line))
-                                .toList(),
-                        serial.beginSeconds());
-                RunReport report = twin.play();
-                assertTrue(twin.holds(report), () -> "on concurrent disks: " + report.violation());
+                RunReport report = variant.play(serial.timeline().stream().filter(other -> !other.equals(line)).toList(), option.group(1) == null ? serial.seed() : Long.parseLong(option.group(1)));
+                assertTrue(variant.holds(report), () -> "on concurrent disks: " + report.violation());
             }
         }
     }

@@ -4,13 +4,15 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.sim.checkers.Checkers;
+import dev.liveset.sim.checkers.MixedCheckers;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.parts.SimRandom;
 import dev.liveset.sim.stories.ActionRunner;
-import dev.liveset.sim.world.PoolComposition;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.Toolstack;
+import dev.liveset.sim.world.XhadProcess;
 import dev.liveset.sim.xhad.XhadTimings;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +46,7 @@ final class XhadBench implements AutoCloseable {
 
     final SimPool pool;
     final long all;
+    private final Toolstack toolstack;
     private final Checkers checkers;
     private final long xhads;
     private final SimRandom random;
@@ -58,8 +61,9 @@ final class XhadBench implements AutoCloseable {
         this.xhads = xhads;
         random = new SimRandom(~seed);
         XhadTimings timings = XhadTimings.of(config.timings());
-        pool = new SimPool(config, QUIET, seed, true, PoolComposition.mixed(xhads, timings));
-        checkers = Checkers.watch(pool);
+        pool = new SimPool(config, QUIET, seed, true, XhadProcess.on(xhads, timings));
+        toolstack = new Toolstack(pool);
+        checkers = MixedCheckers.watch(pool, toolstack);
     }
 
     /** Starts every host; returns how long it took until all were online. */
@@ -114,9 +118,9 @@ final class XhadBench implements AutoCloseable {
     void withVms() {
         for (SimHost host : pool.hosts()) {
             pool.log().nameVm(SimAction.vm(host.index()), "vm" + (host.index() + 1));
-            pool.toolstack().start(SimAction.vm(host.index()), host.index());
+            toolstack.start(SimAction.vm(host.index()), host.index());
         }
-        pool.toolstack().begin();
+        toolstack.begin();
     }
 
     /** Whether exactly these hosts are online, each with exactly this liveset. */

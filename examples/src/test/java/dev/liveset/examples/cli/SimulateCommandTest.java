@@ -59,42 +59,6 @@ class SimulateCommandTest {
     }
 
     @Test
-    void shouldFailWithTheStoryAndHowToReplayItWhenARuleDoesNotHold() {
-        int code = run("simulate", "--hosts", "2", "--schedules", "1", "--seed", "5", "--bug", "CLAIM_AFTER_START");
-        assertEquals(1, code);
-        assertTrue(out.toString().contains("ClaimBeforeStart"), out::toString);
-        assertTrue(
-                out.toString()
-                        .contains(
-                                "Replay: liveset simulate --hosts 2 --networks 1 --seed 5 --bug CLAIM_AFTER_START --schedules 1"),
-                out::toString);
-        assertTrue(out.toString().contains("violations=1"), out::toString);
-    }
-
-    @Test
-    void shouldNeverAllowABreachOfSafetyAsRare() {
-        assertEquals(
-                1, run("simulate", "--hosts", "2", "--schedules", "1", "--bug", "CLAIM_AFTER_START", "--allow-rare"));
-        assertTrue(out.toString().contains("\nReplay: liveset simulate"), out::toString);
-    }
-
-    @Test
-    void shouldCountASeedOnceForEachPoolSizeAtWhichItFails() {
-        assertEquals(
-                1, run("simulate", "--hosts", "2-3", "--schedules", "2", "--seed", "5", "--bug", "CLAIM_AFTER_START"));
-        assertTrue(out.toString().contains("schedules=2 violations=2"), out::toString);
-    }
-
-    @Test
-    void shouldSetTheOriginalBesideOurHosts() {
-        assertEquals(0, run("simulate", "--mixed", "--hosts", "2-3", "--schedules", "6"), out::toString);
-        assertTrue(out.toString().contains("schedules=6 violations=0"), out::toString);
-        assertTrue(out.toString().contains("evictions by "), out::toString);
-        assertEquals(1, run("simulate", "--mixed", "--pool", "none"));
-        assertTrue(err.toString().contains("--mixed cannot be combined with --pool"), err::toString);
-    }
-
-    @Test
     void shouldGoOnWithACampaignWhereItWas(@TempDir Path folder) {
         String file = folder.resolve("campaign").toString();
         assertEquals(0, run("simulate", "--hosts", "2-3", "--schedules", "3", "--campaign", file), out::toString);
@@ -151,7 +115,7 @@ class SimulateCommandTest {
         assertTrue(err.toString().contains("2 to 64 hosts; 65 were asked for"), err::toString);
         assertEquals(1, run("simulate", "--schedules", "0"));
         assertEquals(1, run("simulate", "--hosts", "2", "--pool", "none"));
-        assertEquals(2, run("simulate", "--bug", "NOBODY"));
+        assertEquals(2, run("simulate", "--policy", "NOBODY"));
     }
 
     private Path scenario(String timeline) throws IOException {
@@ -177,28 +141,12 @@ class SimulateCommandTest {
     }
 
     @Test
-    void shouldDrawAScenarioAndWhateverBrokeARule(@TempDir Path folder) throws IOException {
+    void shouldDrawAScenarioOrASingleSeed(@TempDir Path folder) throws IOException {
         String page = folder.resolve("timeline.html").toString();
         Path own = scenario("20 power-off h2 for 20\n30 expect-vm 2 h1\n");
         assertEquals(0, run("simulate", "--scenario", own.toString(), "--timeline", page), out::toString);
         String drawn = Files.readString(Path.of(page));
         assertTrue(drawn.contains("h2 off: its power was cut") && drawn.contains("Every rule and every"), drawn);
-
-        int code = run(
-                "simulate",
-                "--hosts",
-                "2",
-                "--schedules",
-                "1",
-                "--seed",
-                "5",
-                "--bug",
-                "CLAIM_AFTER_START",
-                "--timeline",
-                page);
-        assertEquals(1, code);
-        drawn = Files.readString(Path.of(page));
-        assertTrue(drawn.contains("<h2>Seed 5</h2>") && drawn.contains("ClaimBeforeStart"), drawn);
 
         String none = folder.resolve("none.html").toString();
         assertEquals(0, run("simulate", "--hosts", "2", "--schedules", "2", "--timeline", none), err::toString);

@@ -15,7 +15,7 @@ public final class Checkers {
     private final OutsideVms outsideVms;
     private final LostManifests lostManifests;
 
-    private Checkers(SimPool pool) {
+    Checkers(SimPool pool) {
         blastRadius = new BlastRadius(pool);
         needlessReset = new NeedlessReset(pool);
         failoverInTime = new FailoverInTime(pool);
@@ -29,11 +29,11 @@ public final class Checkers {
     /** Creates the checkers and attaches them to the pool. */
     public static Checkers watch(SimPool pool) {
         Checkers checkers = new Checkers(pool);
-        pool.showTo(pool.makeup().isMixed() ? checkers.ofMixed(pool) : checkers.ofOurs(pool));
+        pool.showTo(checkers.all(pool));
         return checkers;
     }
 
-    private List<Checker> ofOurs(SimPool pool) {
+    private List<Checker> all(SimPool pool) {
         return List.of(
                 new OneInstance(pool),
                 new RestartAfterDeath(pool),
@@ -63,11 +63,6 @@ public final class Checkers {
                 needlessReset,
                 failoverInTime,
                 moments);
-    }
-
-    /** Returns the checkers for a mixed pool, which check only what Liveset hosts are responsible for. */
-    private List<Checker> ofMixed(SimPool pool) {
-        return List.of(new MixedInstances(pool), new MixedRemovals(pool), new FedByWrites(pool), moments);
     }
 
     public BlastRadius blastRadius() {

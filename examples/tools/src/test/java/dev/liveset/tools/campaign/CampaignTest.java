@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
-import dev.liveset.sim.PlantedBug;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.Simulation;
@@ -14,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +32,11 @@ class CampaignTest {
 
     private static Simulation simulation(int hosts) {
         return new Simulation(SimPools.fast(hosts), SimSettings.rough());
+    }
+
+    /** Every call of the disk fails. */
+    private static Simulation failing(int hosts) {
+        return new Simulation(SimPools.fast(hosts), SimSettings.builder().disk(Duration.ofMillis(1), 1).build());
     }
 
     private CampaignFile file() {
@@ -130,14 +135,14 @@ class CampaignTest {
     }
 
     @Test
-    void shouldRememberWhatFailed() throws Exception {
-        CampaignPlan plan = new CampaignPlan(2, 2, 5, 2);
+    void shouldRememberEachPoolSizeAtWhichASeedFailed() throws Exception {
+        CampaignPlan plan = new CampaignPlan(2, 3, 5, 2);
         for (int run = 0; run < 2; run++) {
             try (CampaignFile file = file()) {
                 Campaign campaign =
-                        new Campaign(plan, hosts -> simulation(hosts).withBug(PlantedBug.CLAIM_AFTER_START), file);
+                        new Campaign(plan, CampaignTest::failing, file);
                 campaign.run(1, new PrintWriter(progress));
-                assertTrue(campaign.totals().failing().contains(new CampaignTotals.Failing(2, 5)));
+                assertEquals(List.of(new CampaignTotals.Failing(2, 5), new CampaignTotals.Failing(3, 5)), campaign.totals().failing());
             }
         }
         assertTrue(progress.toString().contains("A rule did not hold: 2 hosts, seed 5"), progress::toString);

@@ -1,7 +1,7 @@
 package dev.liveset.sim;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.sim.checkers.Checkers;
+import dev.liveset.sim.checkers.MixedCheckers;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.stories.ActionRunner;
@@ -9,6 +9,7 @@ import dev.liveset.sim.world.HostProcess;
 import dev.liveset.sim.world.PoolComposition;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;
+import dev.liveset.sim.world.Toolstack;
 
 /** Runs one schedule in a mixed pool: the faults, then a while without, in which late effects would show. */
 final class MixedRun {
@@ -27,10 +28,11 @@ final class MixedRun {
     RunReport run() {
         PoolConfig config = schedule.pool();
         try (SimPool pool = new SimPool(config, schedule.settings(), schedule.seed(), keepStory, makeup)) {
-            ActionRunner actions = new ActionRunner(pool, Checkers.watch(pool), Long.MAX_VALUE);
-            pool.toolstack().begin();
+            Toolstack toolstack = new Toolstack(pool);
+            ActionRunner actions = new ActionRunner(pool, MixedCheckers.watch(pool, toolstack), Long.MAX_VALUE);
+            toolstack.begin();
             for (SimAction action : schedule.actions()) {
-                pool.queue().at(action.atNanos(), () -> act(pool, actions, action));
+                pool.queue().at(action.atNanos(), () -> act(pool, toolstack, actions, action));
             }
             pool.runUntil(schedule.endOfFaultsNanos());
             if (pool.claims().violation() == null) {
@@ -50,10 +52,10 @@ final class MixedRun {
     }
 
     /** What concerns VMs goes to the toolstack, which knows no more than this of it. */
-    private static void act(SimPool pool, ActionRunner actions, SimAction action) {
+    private static void act(SimPool pool, Toolstack toolstack, ActionRunner actions, SimAction action) {
         switch (action.verb()) {
             case DEFINE_VM -> pool.log().nameVm(SimAction.vm(action.number()), "vm" + action.number());
-            case START_VM -> pool.toolstack().start(SimAction.vm(action.number()), action.host());
+            case START_VM -> toolstack.start(SimAction.vm(action.number()), action.host());
             case WEIGH -> {
                 HostProcess process = pool.host(action.host()).process();
                 if (process != null) {

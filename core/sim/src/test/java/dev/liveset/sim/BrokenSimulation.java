@@ -2,6 +2,7 @@ package dev.liveset.sim;
 
 import dev.liveset.PoolConfig;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -9,16 +10,17 @@ import java.util.OptionalInt;
 final class BrokenSimulation {
     private final Object simulation;
 
-    /** @param kinds names of the methods of {@link Simulation} that set its options; none takes an argument */
-    BrokenSimulation(BrokenClasses classes, PoolConfig pool, SimSettings settings, List<String> kinds) {
+    BrokenSimulation(BrokenClasses classes, Simulation sound) {
         try {
-            Object plain = classes.loadClass(Simulation.class.getName())
-                    .getConstructor(PoolConfig.class, SimSettings.class)
-                    .newInstance(pool, settings);
-            for (String kind : kinds) {
-                plain = call(plain, kind, List.of());
+            Class<?> type = classes.loadClass(Simulation.class.getName());
+            Class<?> extras = classes.loadClass(Simulation.Extra.class.getName());
+            Method with = type.getDeclaredMethod("with", extras);
+            with.setAccessible(true);
+            Object copy = type.getConstructor(PoolConfig.class, SimSettings.class).newInstance(sound.pool, sound.settings);
+            for (Simulation.Extra extra : sound.extras) {
+                copy = with.invoke(copy, extras.getEnumConstants()[extra.ordinal()]);
             }
-            simulation = plain;
+            simulation = copy;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the planted bug cannot be loaded", e);
         }
@@ -26,10 +28,6 @@ final class BrokenSimulation {
 
     RunReport run(long seed) {
         return (RunReport) call(simulation, "run", List.of(long.class), seed);
-    }
-
-    RunReport tell(long seed) {
-        return (RunReport) call(simulation, "tell", List.of(long.class), seed);
     }
 
     @SuppressWarnings("unchecked") // Simulation.explain returns it.

@@ -1,25 +1,12 @@
 package dev.liveset.sim;
 
 import dev.liveset.LivesetException;
-import dev.liveset.agent.HostAgent;
-import dev.liveset.codec.StatefileCodec;
-import dev.liveset.failover.FailoverPlanner;
-import dev.liveset.fencing.FencingPolicy;
-import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.member.Member;
-import dev.liveset.observer.Fate;
-import dev.liveset.quorum.LivesetQuorum;
-import dev.liveset.recovery.Hypervisor;
-import dev.liveset.runtime.LivesetHost;
 import dev.liveset.sim.parts.Conditions;
-import dev.liveset.statefile.StatefileVdi;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class BrokenClasses extends ClassLoader {
     private static final String OURS = "dev.liveset.";
-    /** Classes whose objects pass between the normal class loader and this one. The base package is shared too. */
+    /** Classes whose objects pass between the normal class loader and this one. The base module is shared too. */
     private static final Set<String> SHARED = Set.of(
             SimSettings.class.getName(),
             Conditions.class.getName(),
@@ -47,24 +33,15 @@ final class BrokenClasses extends ClassLoader {
             Violation.class.getName(),
             Coverage.class.getName());
 
-    /** In an application server or a Maven plugin, the jars that an edited source needs are not on the class path. */
-    static final List<Class<?>> ONE_OF_EACH_JAR = List.of(
-            Fate.class,
-            LivesetException.class,
-            HeartbeatChannel.class,
-            StatefileVdi.class,
-            FencingPolicy.class,
-            LivesetQuorum.class,
-            FailoverPlanner.class,
-            Hypervisor.class,
-            HostAgent.class,
-            StatefileCodec.class,
-            LivesetHost.class,
-            Member.class);
+    private static final String BASE = LivesetException.class
+            .getProtectionDomain()
+            .getCodeSource()
+            .getLocation()
+            .toString();
 
     /** An agent that caught a planted bug itself would keep it from the checkers, which the bug is there to test. */
     static final SourceEdit NO_INVARIANTS =
-            SourceEdit.edit("agent/checks/Invariants", "return broken;", "return null;");
+            SourceEdit.edit("Invariants", "return broken;", "return null;");
 
     /** The loader that was made last. It is kept because many schedules run with the same bug. */
     private static BrokenClasses last;
@@ -76,11 +53,8 @@ final class BrokenClasses extends ClassLoader {
         super(BrokenClasses.class.getClassLoader());
         this.bug = bug;
         this.edited = compile(edits);
-        // On the module path, the classes of this loader are outside the module that has the shared Conditions.
-        Conditions.class.getModule().addExports(Conditions.class.getPackageName(), getUnnamedModule());
     }
 
-    /** Throws {@link LivesetException} when there is no compiler. */
     static synchronized BrokenClasses of(PlantedBug bug) {
         if (last == null || last.bug != bug) {
             last = new BrokenClasses(
@@ -101,6 +75,7 @@ final class BrokenClasses extends ClassLoader {
         int nested = name.indexOf('$');
         boolean isShared = !name.startsWith(OURS)
                 || name.indexOf('.', OURS.length()) < 0
+                || String.valueOf(getParent().getResource(fileOf(name))).contains(BASE)
                 || SHARED.contains(nested < 0 ? name : name.substring(0, nested));
         if (isShared) {
             return super.loadClass(name, resolve);
@@ -117,8 +92,12 @@ final class BrokenClasses extends ClassLoader {
         return defineClass(name, code, 0, code.length);
     }
 
+    private static String fileOf(String name) {
+        return name.replace('.', '/') + ".class";
+    }
+
     private byte[] built(String name) throws ClassNotFoundException {
-        try (InputStream code = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+        try (InputStream code = getParent().getResourceAsStream(fileOf(name))) {
             if (code == null) {
                 throw new ClassNotFoundException(name);
             }
@@ -149,14 +128,12 @@ final class BrokenClasses extends ClassLoader {
 
     private static Map<String, byte[]> compile(Map<String, String> sources, Path folder) throws IOException {
         ToolProvider compiler = ToolProvider.findFirst("javac")
-                .orElseThrow(() -> new LivesetException(
-                        LivesetException.Code.INVALID_CONFIG,
-                        "A bug is planted by compiling it, and this Java has no compiler; run it with a JDK."));
+                .orElseThrow();
         Path classes = Files.createDirectory(folder.resolve("classes"));
         List<String> arguments =
                 new ArrayList<>(List.of("-nowarn", "-proc:none", "-implicit:none", "-encoding", "UTF-8"));
         arguments.addAll(List.of("-d", classes.toString(), "-sourcepath", folder.toString()));
-        arguments.addAll(List.of("-cp", classPath()));
+        arguments.addAll(List.of("-cp", System.getProperty("java.class.path")));
         for (Map.Entry<String, String> source : sources.entrySet()) {
             Path file = folder.resolve(source.getKey() + ".java");
             Files.createDirectories(file.getParent());
@@ -178,24 +155,12 @@ final class BrokenClasses extends ClassLoader {
         return compiled;
     }
 
-    /** The jar of every module that an edited source may use, and the libraries on the class path or module path. */
-    private static String classPath() {
-        Stream<String> modules = ONE_OF_EACH_JAR.stream()
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                .map(location -> Path.of(URI.create(location.toString())).toString());
-        Stream<String> libraries = ModuleLayer.boot().configuration().modules().stream()
-                .flatMap(module -> module.reference().location().stream())
-                .filter(location -> "file".equals(location.getScheme()))
-                .map(location -> Path.of(location).toString());
-        return Stream.concat(modules, libraries).distinct().collect(Collectors.joining(File.pathSeparator))
-                + File.pathSeparator
-                + System.getProperty("java.class.path");
-    }
-
     /** Everything below the folder and the folder itself, the deepest first. */
-    private static List<Path> below(Path folder) throws IOException {
+    static List<Path> below(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.sorted(Comparator.reverseOrder()).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

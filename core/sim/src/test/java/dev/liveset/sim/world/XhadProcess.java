@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Runs a model of XenServer's xhad on a simulated machine. Its I/O goes section by section over the host's storage
  * link. It can be paused between any two steps, and it has two watchdog deadlines.
  */
-final class XhadProcess implements HostProcess, XhadMachine {
+public final class XhadProcess implements HostProcess, XhadMachine {
     private static final long MILLI = 1_000_000L;
 
     private final SimHost host;
@@ -28,12 +28,27 @@ final class XhadProcess implements HostProcess, XhadMachine {
     private long heartbeatDeadline = Long.MAX_VALUE;
     private long statefileDeadline = Long.MAX_VALUE;
 
-    XhadProcess(SimHost host, XhadTimings timings) {
+    private XhadProcess(SimHost host, XhadTimings timings) {
         this.host = host;
         pool = host.pool();
         random = pool.random().split();
         life = new ProcessState(host, "xhad", this::take);
         daemon = new Xhad(XhadIdentity.of(pool.config(), host.index()), timings, this);
+    }
+
+    /** Returns a pool in which these hosts run the model, and the others run Liveset. */
+    public static PoolComposition on(long xhads, XhadTimings timings) {
+        return new PoolComposition(xhads, host -> new XhadProcess(host, timings));
+    }
+
+    private void publishTo(PublishedState state) {
+        state.liveset = daemon.isOnline() ? daemon.liveset() : 0;
+        state.counted |= state.liveset;
+        state.hbdomain = daemon.hbdomain();
+        state.sfdomain = daemon.sfdomain();
+        state.phase = daemon.phase();
+        state.lockRequest = daemon.requestsLock();
+        state.sr2 = daemon.rule2();
     }
 
     @Override
@@ -257,7 +272,7 @@ final class XhadProcess implements HostProcess, XhadMachine {
     @Override
     public void shown() {
         if (!life.isClosed()) {
-            pool.changes().shows(host, daemon);
+            pool.changes().shows(host, this::publishTo);
         }
     }
 }

@@ -22,7 +22,7 @@ public final class Toolstack {
     private final SimPool pool;
     private final Map<VmId, Vm> vms = new TreeMap<>();
 
-    Toolstack(SimPool pool) {
+    public Toolstack(SimPool pool) {
         this.pool = pool;
     }
 
