@@ -447,10 +447,9 @@
                         <configuration>
                             <rules>
                                 <bannedDependencies>
-                                    <message>JMH is GPLv2 and belongs into benchmarks only, as does the Agrona it compares with.</message>
+                                    <message>JMH is GPLv2 and belongs into benchmarks only.</message>
                                     <excludes>
                                         <exclude>org.openjdk.jmh</exclude>
-                                        <exclude>org.agrona</exclude>
                                     </excludes>
                                 </bannedDependencies>
                             </rules>

@@ -13,8 +13,6 @@
 
     <properties>
         <maven.source.skip>true</maven.source.skip>
-        <agrona.version>2.6.0</agrona.version>
-        <sbe.version>1.38.1</sbe.version>
     </properties>
 
     <dependencies>
@@ -32,17 +30,6 @@
             <artifactId>jmh-core</artifactId>
             <version>${jmh.version}</version>
         </dependency>
-        <dependency>
-            <groupId>org.agrona</groupId>
-            <artifactId>agrona</artifactId>
-            <version>${agrona.version}</version>
-        </dependency>
-        <dependency>
-            <groupId>uk.co.real-logic</groupId>
-            <artifactId>sbe-tool</artifactId>
-            <version>${sbe.version}</version>
-            <scope>provided</scope>
-        </dependency>
     </dependencies>
 
     <build>
@@ -53,33 +40,6 @@
                     <execution>
                         <id>ban-benchmark-tools</id>
                         <phase>none</phase>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>exec-maven-plugin</artifactId>
-                <version>3.5.0</version>
-                <executions>
-                    <execution>
-                        <id>sbe-flyweights</id>
-                        <goals>
-                            <goal>exec</goal>
-                        </goals>
-                        <phase>generate-sources</phase>
-                        <configuration>
-                            <classpathScope>compile</classpathScope>
-                            <executable>${java.home}/bin/java</executable>
-                            <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
-                            <arguments>
-                                <argument>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argument>
-                                <argument>-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe</argument>
-                                <argument>-classpath</argument>
-                                <classpath/>
-                                <argument>uk.co.real_logic.sbe.SbeTool</argument>
-                                <argument>${project.basedir}/src/main/sbe/host-section.xml</argument>
-                            </arguments>
-                        </configuration>
                     </execution>
                 </executions>
             </plugin>

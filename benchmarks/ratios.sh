@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints the tables of statefile cycles and host sections beside C, for the JVM that is `java` (or $JAVA). Needs gcc and
-# libssl-dev. usage: ratios.sh [ROUNDS [CONTENDER...]]   A round with all contenders takes about a minute.
+# libssl-dev. usage: ratios.sh [ROUNDS [CONTENDER...]]   The contenders are codec and twin.
 set -e
 here=$(cd "$(dirname "$0")" && pwd)
 target=$here/target

@@ -237,22 +237,12 @@ static void decode_one(void) {
     }
 }
 
-static volatile uint32_t sink;
-
-static void crc_one(void) {
-    sink = crc32c(at(1));
-}
-
 static void decode_pool(void) {
     for (int host = 0; host < HOSTS; host++) {
         if (!decode(host, at(host), &decoded[host], 0)) {
             abort();
         }
     }
-}
-
-static void validate_one(void) {
-    sink = (uint32_t) is_valid(1, at(1), 0);
 }
 
 /* Two statefiles in memory, used in turn, and two buffers to read them into. */
@@ -396,7 +386,5 @@ int main(int count, char **arguments) {
     measure("encodeOne", encode_one, 30000);
     measure("decodeOne", decode_one, 30000);
     measure("decodePool", decode_pool, 500);
-    measure("crc", crc_one, 30000);
-    measure("validate", validate_one, 30000);
     return 0;
 }

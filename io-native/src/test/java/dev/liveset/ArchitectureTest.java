@@ -239,13 +239,10 @@ class ArchitectureTest {
                             "io.libvirt.home",
                             "io.libvirt.checks")),
             Map.entry("sim.parts", A_HOST),
-            Map.entry(
-                    "sim.world", and(A_HOST, "recovery.runs", "member", "recovery.settings", "sim.parts")),
+            Map.entry("sim.world", and(A_HOST, "recovery.runs", "member", "recovery.settings", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults")),
-            Map.entry(
-                    "sim.stories",
-                    and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
+            Map.entry("sim.stories", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
             Map.entry(
                     "sim.pairs",
                     and(A_HOST, "member", "sim.checkers", "sim.parts", "sim.world", "sim.faults", "sim.stories")),

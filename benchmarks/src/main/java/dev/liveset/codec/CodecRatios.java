@@ -24,14 +24,14 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Prints a table that compares every contender with a C program. In each round the C program runs right before each
+ * Prints a table that compares the codec and its twin with a C program. In each round the C program runs right before each
  * contender's fork.
  *
  * <p>A time is the minimum over the short iterations of all rounds, because that iteration was least disturbed. The
  * first ratio compares these times. The second is the median of the ratios within each round.
  */
 final class CodecRatios {
-    private static final List<String> WORK = List.of("encodeOne", "decodeOne", "decodePool", "crc", "validate");
+    private static final List<String> WORK = List.of("encodeOne", "decodeOne", "decodePool");
 
     private final String program;
     private final Map<String, List<Double>> times = new TreeMap<>();
@@ -43,14 +43,13 @@ final class CodecRatios {
 
     /** {@code args}: the C program, how many rounds, and optionally the contenders. */
     public static void main(String[] args) throws IOException, RunnerException {
-        List<String> contenders = args.length > 2 ? List.of(args).subList(2, args.length) : SectionContender.NAMES;
+        List<String> contenders = args.length > 2 ? List.of(args).subList(2, args.length) : List.of("codec", "twin");
         CodecRatios ratios = new CodecRatios(args[0]);
         int rounds = Integer.parseInt(args[1]);
         for (int round = 0; round < rounds; round++) {
             for (String contender : contenders) {
                 ratios.measure(contender, options(SectionBenchmark.class).param("contender", contender));
             }
-            ratios.measure("codec", options(FloorBenchmark.class));
         }
         ratios.print(rounds, contenders);
     }
@@ -125,9 +124,6 @@ final class CodecRatios {
     }
 
     private String cell(String key, double baseline) {
-        if (!times.containsKey(key)) {
-            return " |";
-        }
         double least = Collections.min(times.get(key));
         return String.format(Locale.ROOT, " %.1f, %.2f (%.2f) |", least, least / baseline, median(ratios.get(key)));
     }

@@ -20,12 +20,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Scenario(
-        String name,
-        PoolConfig pool,
-        SimSettings settings,
-        long seed,
-        List<String> timeline,
-        double beginSeconds) {
+        String name, PoolConfig pool, SimSettings settings, long seed, List<String> timeline, double beginSeconds) {
     private static final int MANY_HOSTS = 8;
 
     public Scenario {

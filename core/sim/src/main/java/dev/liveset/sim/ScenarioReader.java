@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 
 /** Makes scenarios of a setup and a timeline, as {@link Scenario#of} describes them. */
 final class ScenarioReader {
-    private static final Set<String> KEYS = Set.of(
-            "hosts", "seed", "vms", "networks", "late-writes", "timings", "policy", "power");
+    private static final Set<String> KEYS =
+            Set.of("hosts", "seed", "vms", "networks", "late-writes", "timings", "policy", "power");
     private static final String EACH = "each.";
 
     private final Map<String, String> setup;

@@ -72,7 +72,8 @@ class AgentRestartsTest {
         for (long seed = 1; seed <= 10; seed++) {
             RunReport report = ours.play(timeline, seed);
             assertNull(report.violation(), () -> String.join("\n", report.story()));
-            Violation planted = PlantedBug.FORMER_START_FORGOTTEN.in(ours)
+            Violation planted = PlantedBug.FORMER_START_FORGOTTEN
+                    .in(ours)
                     .play(timeline, seed)
                     .violation();
             isCaught |= planted != null && planted.checker().equals("AssignedUnclaimed");

@@ -40,8 +40,7 @@ final class BrokenClasses extends ClassLoader {
             .toString();
 
     /** An agent that caught a planted bug itself would keep it from the checkers, which the bug is there to test. */
-    static final SourceEdit NO_INVARIANTS =
-            SourceEdit.edit("Invariants", "return broken;", "return null;");
+    static final SourceEdit NO_INVARIANTS = SourceEdit.edit("Invariants", "return broken;", "return null;");
 
     /** The loader that was made last. It is kept because many schedules run with the same bug. */
     private static BrokenClasses last;
@@ -127,8 +126,7 @@ final class BrokenClasses extends ClassLoader {
     }
 
     private static Map<String, byte[]> compile(Map<String, String> sources, Path folder) throws IOException {
-        ToolProvider compiler = ToolProvider.findFirst("javac")
-                .orElseThrow();
+        ToolProvider compiler = ToolProvider.findFirst("javac").orElseThrow();
         Path classes = Files.createDirectory(folder.resolve("classes"));
         List<String> arguments =
                 new ArrayList<>(List.of("-nowarn", "-proc:none", "-implicit:none", "-encoding", "UTF-8"));

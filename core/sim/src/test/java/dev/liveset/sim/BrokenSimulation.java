@@ -16,7 +16,8 @@ final class BrokenSimulation {
             Class<?> extras = classes.loadClass(Simulation.Extra.class.getName());
             Method with = type.getDeclaredMethod("with", extras);
             with.setAccessible(true);
-            Object copy = type.getConstructor(PoolConfig.class, SimSettings.class).newInstance(sound.pool, sound.settings);
+            Object copy =
+                    type.getConstructor(PoolConfig.class, SimSettings.class).newInstance(sound.pool, sound.settings);
             for (Simulation.Extra extra : sound.extras) {
                 copy = with.invoke(copy, extras.getEnumConstants()[extra.ordinal()]);
             }

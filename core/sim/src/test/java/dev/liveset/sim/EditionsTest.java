@@ -281,7 +281,8 @@ class EditionsTest {
 
     @Test
     void shouldSeeAHostThatOutlivesItsNewTimings() {
-        BrokenSimulation broken = PlantedBug.FORMER_TIMINGS_FORGOTTEN.in(new Simulation(SimPools.fast(3), SimSettings.rough()).withChanges());
+        BrokenSimulation broken = PlantedBug.FORMER_TIMINGS_FORGOTTEN.in(
+                new Simulation(SimPools.fast(3), SimSettings.rough()).withChanges());
         Violation seen = null;
         for (long seed = 1; seed <= 40 && seen == null; seed++) {
             seen = broken.run(seed).violation();

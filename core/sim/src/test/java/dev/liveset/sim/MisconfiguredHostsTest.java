@@ -130,8 +130,7 @@ class MisconfiguredHostsTest {
                 "66 expect-answer DONE"));
         RunReport report = ours.play(timeline, 1);
         assertNull(report.violation(), () -> String.join("\n", report.story()));
-        assertNotNull(PlantedBug.ROOM_ON_THE_DISK_NOT_ASKED.in(ours)
-                .play(timeline, 1)
-                .violation());
+        assertNotNull(
+                PlantedBug.ROOM_ON_THE_DISK_NOT_ASKED.in(ours).play(timeline, 1).violation());
     }
 }

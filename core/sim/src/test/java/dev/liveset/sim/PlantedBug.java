@@ -79,16 +79,13 @@ public enum PlantedBug {
      * In a pool that may include XenServer's HA daemon, a host keeps feeding its watchdog however long the hosts take
      * to agree on who survives a fault. The host should stop feeding after a time limit.
      */
-    FED_WITHOUT_CAP(
-            edit("FaultHandler", "return state.pool.mode() == PoolConfig.Mode.INTEROP ?", "return false ?")),
+    FED_WITHOUT_CAP(edit("FaultHandler", "return state.pool.mode() == PoolConfig.Mode.INTEROP ?", "return false ?")),
     /**
      * A host that has lost the statefile keeps running even if no other host can hear it. Without the statefile, it
      * should keep running only while the other hosts confirm that they hear it.
      */
-    RULE_2_EXCUSES_ALL(edit(
-            "Lease",
-            "deadMan.statefileExcused(heardByAllNanos(nowNanos))",
-            "deadMan.statefileExcused(nowNanos)")),
+    RULE_2_EXCUSES_ALL(
+            edit("Lease", "deadMan.statefileExcused(heardByAllNanos(nowNanos))", "deadMan.statefileExcused(nowNanos)")),
     /**
      * While the hosts agree on who survives a fault, a host waits for its peers indefinitely. It should stop waiting
      * after a timeout. The bug also makes a host wait for a peer that is well into the next agreement, because no known
@@ -138,8 +135,7 @@ public enum PlantedBug {
      * While the hosts agree on who survives a fault, a host adds peers to its list of those that it sees on the network
      * or the statefile. The list should only shrink during that time.
      */
-    DOMAINS_OPEN_IN_FAULT_HANDLING(
-            edit("Domains", "boolean mayEnter = !state.joinBlock;", "boolean mayEnter = true;")),
+    DOMAINS_OPEN_IN_FAULT_HANDLING(edit("Domains", "boolean mayEnter = !state.joinBlock;", "boolean mayEnter = true;")),
     /**
      * The pool immediately readmits any host that claims to be in the liveset. It should first require another member
      * to confirm that claim.
@@ -174,8 +170,7 @@ public enum PlantedBug {
      * A host disarms its watchdog before it has durably recorded in the statefile that it has no armed watchdog. It
      * should write that record first, so that the other hosts do not count on a reset.
      */
-    DISARMED_BEFORE_IT_IS_DURABLE(
-            edit("TableRecovery", "return own.isDurablyDisarmed() &&", "return true ||")),
+    DISARMED_BEFORE_IT_IS_DURABLE(edit("TableRecovery", "return own.isDurablyDisarmed() &&", "return true ||")),
     /**
      * A host starts a VM before it has durably recorded in the statefile that it may be running the VM. It should write
      * that record first.
@@ -195,10 +190,7 @@ public enum PlantedBug {
             edit("RegionCache", "known == null || isOlderThanTrailer(known, host)", "known == null"),
             edit("RegionCache", "return isOlderThanTrailer(read, host) ?", "return false ?"),
             edit("RegionCache", "former != null && read.isBefore(", "false && read.isBefore("),
-            edit(
-                    "AssignmentFacts",
-                    "known.manifest().incarnation() == view.incarnation[host]",
-                    "true")),
+            edit("AssignmentFacts", "known.manifest().incarnation() == view.incarnation[host]", "true")),
     /**
      * The pool trusts an outdated copy of a host's list of VMs, although the host's heartbeat in the statefile says
      * that a newer list exists. The pool should read the newer list first.
@@ -212,10 +204,7 @@ public enum PlantedBug {
      */
     OLD_MANIFEST_BELIEVED(
             edit("KnownManifest", "? manifest.incarnation() < incarnation", "? false"),
-            edit(
-                    "AssignmentFacts",
-                    "known.manifest().incarnation() == view.incarnation[host]",
-                    "true")),
+            edit("AssignmentFacts", "known.manifest().incarnation() == view.incarnation[host]", "true")),
     /**
      * The pool trusts a lost host's list of VMs that was read while the host was still in the liveset. The list should
      * be read again after the host's removal, because the host may have started more VMs.
@@ -244,10 +233,8 @@ public enum PlantedBug {
      * After an attempt to start a VM times out, the VM is assigned to another host. It should stay assigned to the
      * first host, where it may be running.
      */
-    TIMED_OUT_START_GIVEN_AWAY(edit(
-            "VmCalls",
-            "claim.onStartTimedOut();",
-            "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
+    TIMED_OUT_START_GIVEN_AWAY(
+            edit("VmCalls", "claim.onStartTimedOut();", "if (true) { end(claim, Answer.Kind.FAILED); yield null; }")),
     /**
      * If a host's list of VMs cannot be read from the statefile, the pool assumes that the host runs no VMs. It should
      * assume that the host may be running some.
@@ -296,8 +283,7 @@ public enum PlantedBug {
      * An agent that restarts without a reboot forgets which VMs the previous agent process was responsible for. It
      * should take those VMs over, because they may still be running.
      */
-    CLAIMS_NOT_TAKEN_OVER(
-            edit("ClaimTakeover", "if (sameBoot) {", "if (true) { return; } if (sameBoot) {")),
+    CLAIMS_NOT_TAKEN_OVER(edit("ClaimTakeover", "if (sameBoot) {", "if (true) { return; } if (sameBoot) {")),
     /**
      * Every master writes the pool's database of VMs to the same place in the statefile. Each should have its own
      * place, so that a delayed write from an old master cannot overwrite newer data.
@@ -305,10 +291,7 @@ public enum PlantedBug {
     ONE_MASTER_REGION(
             edit("Geometry", "host * hostBytes()", "(kind == RegionKind.MASTER ? 0 : host) * hostBytes()"),
             edit("SlotCodec", "ids.host(host).put", "ids.host(kind == RegionKind.MASTER ? 0 : host).put"),
-            edit(
-                    "SlotCodec",
-                    "ids.host(host).matches",
-                    "ids.host(kind == RegionKind.MASTER ? 0 : host).matches")),
+            edit("SlotCodec", "ids.host(host).matches", "ids.host(kind == RegionKind.MASTER ? 0 : host).matches")),
     /**
      * The pool mistakes a clone of a host's machine for the original machine after a reboot. It should tell the two
      * apart, because the original may still be running VMs.
@@ -321,10 +304,8 @@ public enum PlantedBug {
      * When a clone of a hung machine boots, the original machine's VMs may be restarted at once. The pool should wait
      * until the original's watchdog has fired.
      */
-    COPY_DOES_NOT_WAIT(edit(
-            "PreviousMachine",
-            "return view.nowNanos - endNanos",
-            "return true || view.nowNanos - endNanos")),
+    COPY_DOES_NOT_WAIT(
+            edit("PreviousMachine", "return view.nowNanos - endNanos", "return true || view.nowNanos - endNanos")),
     /** A host is allowed to join although its host list or its timings differ from the pool's. It should be refused. */
     OTHER_CONFIGURATION_JOINS(
             edit(
@@ -334,18 +315,9 @@ public enum PlantedBug {
             edit("Startup", "? configCheck.trouble(beat)", "? null")),
     /** A host is allowed to join although its host list differs from the pool's. It should be refused. */
     OTHER_HOSTS_JOIN(
-            edit(
-                    "ConfigMismatchCheck",
-                    "section.hostsDigest != 0 && section.hostsDigest != hosts",
-                    "false"),
-            edit(
-                    "ConfigMismatchCheck",
-                    "String stranger = snapshot.strangers[place];",
-                    "String stranger = null;"),
-            edit(
-                    "ConfigMismatchCheck",
-                    "beat.configDigest ^ inBeats;",
-                    "(beat.configDigest ^ inBeats) & 0xFFFF0000;")),
+            edit("ConfigMismatchCheck", "section.hostsDigest != 0 && section.hostsDigest != hosts", "false"),
+            edit("ConfigMismatchCheck", "String stranger = snapshot.strangers[place];", "String stranger = null;"),
+            edit("ConfigMismatchCheck", "beat.configDigest ^ inBeats;", "(beat.configDigest ^ inBeats) & 0xFFFF0000;")),
     /**
      * A host delays its statefile heartbeats while it reads the messages in which lost hosts explained why they fenced
      * themselves. The heartbeats should take priority.
@@ -365,8 +337,7 @@ public enum PlantedBug {
      * A second agent in the same process fails to lock the host's state directory and, in doing so, releases the first
      * agent's lock. The first agent should keep its lock.
      */
-    LOCK_GIVEN_BACK(
-            edit("StateDirectory", "if (!TAKEN.add(real)) {", "if (!TAKEN.add(real) && false) {")),
+    LOCK_GIVEN_BACK(edit("StateDirectory", "if (!TAKEN.add(real)) {", "if (!TAKEN.add(real) && false) {")),
     /**
      * If the agent is paused once while it compares its clock with the machine's clock, all later watchdog deadlines
      * come too early. The pause should affect only one deadline.
@@ -379,8 +350,7 @@ public enum PlantedBug {
      * If the hypervisor's reply to a request to start a VM is lost, the host assumes that the VM did not start. It
      * should assume that the VM may be running.
      */
-    LOST_ANSWER_TAKEN_FOR_A_FAILURE(
-            edit("EmbedderCalls", "!(trouble instanceof VmNotStartedException)", "false")),
+    LOST_ANSWER_TAKEN_FOR_A_FAILURE(edit("EmbedderCalls", "!(trouble instanceof VmNotStartedException)", "false")),
     /**
      * After a live migration, the source host gives up the VM too early. It should wait until the destination host is
      * certain to know about the VM, even if the destination has rebooted meanwhile.
@@ -443,8 +413,7 @@ public enum PlantedBug {
             Original.FIXED_WAIT,
             FED_WITHOUT_READ_BACK.edits,
             THIRD_JOIN_RULE_UNGUARDED.edits,
-            List.of(edit(
-                    "FaultHandler", "return state.pool.mode() == PoolConfig.Mode.INTEROP ?", "return true ?"))),
+            List.of(edit("FaultHandler", "return state.pool.mode() == PoolConfig.Mode.INTEROP ?", "return true ?"))),
     /**
      * Reproduces the <i>late feed</i> flaw of xhad, XenServer's HA daemon. A failed host is removed after a fixed time,
      * and a host feeds its watchdog without a confirmed statefile write. Removal should wait until the host's watchdog
@@ -488,13 +457,11 @@ public enum PlantedBug {
      * When the master fails, the pool forgets which hosts are in maintenance and whether a pool shutdown was requested.
      * The next master should carry on with those requests.
      */
-    INTENT_LOST_WITH_ITS_HOST(
-            edit("MasterTable", "intent = newest.intent();", "intent = PoolIntent.NONE;")),
+    INTENT_LOST_WITH_ITS_HOST(edit("MasterTable", "intent = newest.intent();", "intent = PoolIntent.NONE;")),
     /** The master ignores a VM's preferred hosts. It should restart the VM on one of them if possible. */
     PREFERENCE_IGNORED(edit("PlacementRules", "vm.attributes().hosts(Attribute.PREFER)", "0")),
     /** Editing one setting of a VM overwrites all of its settings. The other settings should stay unchanged. */
-    EDIT_REPLACES_THE_VM(
-            edit("TableEditor", "command.settings()))", "dev.liveset.recovery.VmSetting.ALL))")),
+    EDIT_REPLACES_THE_VM(edit("TableEditor", "command.settings()))", "dev.liveset.recovery.VmSetting.ALL))")),
     /**
      * A host does not record that one of its VMs has migrated to a machine outside the pool. It should record the
      * migration, so that the pool does not start a second copy of the VM.
@@ -514,8 +481,7 @@ public enum PlantedBug {
      * A new incarnation takes the previous one for fenced although the machine has not rebooted. It should compare the
      * boot ids.
      */
-    RESTART_IS_A_REBOOT(
-            edit("OwnHistory", "hasRebooted = isSameMachine &&", "hasRebooted = isSameMachine ||")),
+    RESTART_IS_A_REBOOT(edit("OwnHistory", "hasRebooted = isSameMachine &&", "hasRebooted = isSameMachine ||")),
     /** No host reads the records in the sections, so a fence is forgotten when its witnesses restart. */
     FENCES_FORGOTTEN(edit("FateWatch", "section.history.records().forEach(ledger::add);", "")),
     /**
@@ -557,8 +523,7 @@ public enum PlantedBug {
      * different machines.
      */
     UNKNOWN_MACHINE_IS_THE_SAME(
-            edit("Sightings", "&& beat.machine != 0", ""),
-            edit("RecoveryLink", "config.machine() == 0", "false")),
+            edit("Sightings", "&& beat.machine != 0", ""), edit("RecoveryLink", "config.machine() == 0", "false")),
     /**
      * If starting a VM throws anything other than an IOException, such as a wrapped timeout, the host assumes that the
      * VM did not start. Only a VmNotStartedException should count as proof of that.
@@ -572,9 +537,7 @@ public enum PlantedBug {
      * reordered. They should take effect in the order in which they were submitted.
      */
     COMMANDS_OVERTAKE(edit(
-            "CommandSender",
-            "passed.isUnderWay && passed.to == master",
-            "passed.mayBeBegun && passed.to == master")),
+            "CommandSender", "passed.isUnderWay && passed.to == master", "passed.mayBeBegun && passed.to == master")),
     /**
      * A host without a watchdog starts a VM as soon as its claim is durable. It should first read the statefile again,
      * because it may have been paused and removed.
@@ -591,8 +554,7 @@ public enum PlantedBug {
      * The permit of a host without a watchdog expires when that host falls silent. It should stay valid, because the
      * host may only have paused.
      */
-    PERMIT_EXPIRES_UNARMED(
-            edit("AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
+    PERMIT_EXPIRES_UNARMED(edit("AssignmentRule", "MAY_STILL_CLAIM(true, false,", "MAY_STILL_CLAIM(true, true,")),
     /** A member allows a reboot once the master has accepted it. It should wait until its host has left the pool. */
     REBOOT_BEFORE_LEAVING(edit(
             "Drain",

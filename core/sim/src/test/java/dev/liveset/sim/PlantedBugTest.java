@@ -140,7 +140,8 @@ class PlantedBugTest {
         assertNull(ours.play(timeline, 1).violation());
         assertEquals(
                 "RemovedIsDead",
-                PlantedBug.MAJORITY_NOT_ASKED.in(ours)
+                PlantedBug.MAJORITY_NOT_ASKED
+                        .in(ours)
                         .play(timeline, 1)
                         .violation()
                         .checker());
@@ -160,8 +161,7 @@ class PlantedBugTest {
                 "115 expect-online 001");
         Simulation ours = simulation(PlantedBug.VACANT_PLACE_COUNTS, 3);
         assertNull(ours.play(timeline, 1).violation());
-        assertNotNull(
-                PlantedBug.VACANT_PLACE_COUNTS.in(ours).play(timeline, 1).violation());
+        assertNotNull(PlantedBug.VACANT_PLACE_COUNTS.in(ours).play(timeline, 1).violation());
     }
 
     @Test
@@ -369,20 +369,18 @@ class PlantedBugTest {
     void shouldCountTheEventsOnlyOfAFailureThatKeepsThePoolSafe() {
         Simulation sound = new Simulation(SimPools.fast(2), SimSettings.rough());
 
-        int events = PlantedBug.ANSWER_NOT_AWAITED.in(sound)
-                .eventsOfSafeFailure(1)
-                .orElseThrow();
+        int events =
+                PlantedBug.ANSWER_NOT_AWAITED.in(sound).eventsOfSafeFailure(1).orElseThrow();
         assertTrue(events >= 1 && events <= 3, () -> events + " events");
-        assertTrue(PlantedBug.CLAIM_AFTER_START.in(sound)
-                .eventsOfSafeFailure(1)
-                .isEmpty());
+        assertTrue(PlantedBug.CLAIM_AFTER_START.in(sound).eventsOfSafeFailure(1).isEmpty());
         assertTrue(sound.eventsOfSafeFailure(1).isEmpty());
     }
 
     @Test
     @Tag("release")
     void shouldNotCallASilentlyLostCommandSafe() {
-        BrokenSimulation broken = PlantedBug.RESTORE_NOT_NOTICED.in(simulation(PlantedBug.RESTORE_NOT_NOTICED, 3).withOperations());
+        BrokenSimulation broken = PlantedBug.RESTORE_NOT_NOTICED.in(
+                simulation(PlantedBug.RESTORE_NOT_NOTICED, 3).withOperations());
         long seed = LongStream.range(54, 54 + OPERATION_SEEDS)
                 .filter(each -> String.valueOf(broken.run(each).violation()).contains("undone without a warning"))
                 .findFirst()
@@ -394,7 +392,8 @@ class PlantedBugTest {
 
     @Test
     void shouldExplainAFailureByItsShortestScheduleAndItsStory() {
-        BrokenSimulation broken = PlantedBug.CLAIM_AFTER_START.in(new Simulation(SimPools.fast(2), SimSettings.rough()));
+        BrokenSimulation broken =
+                PlantedBug.CLAIM_AFTER_START.in(new Simulation(SimPools.fast(2), SimSettings.rough()));
         List<String> lines = broken.explain(1);
         assertTrue(lines.get(0).contains("ClaimBeforeStart"), lines::toString);
         assertTrue(lines.stream().anyMatch(line -> line.contains("VIOLATION")), lines::toString);

@@ -31,10 +31,8 @@ class RemountsScheduleTest {
                 "StorageGrace",
                 "void goOn(long nowNanos) {",
                 "void goOn(long nowNanos) { if (true) return;"),
-        MAJORITY_LEASE_UNLIMITED(
-                3, "NoDisjointLivesets", "Lease", "byAnyNanos <= outageLimitNanos()", "true"),
-        LATE_WRITES_NOT_AWAITED(
-                3, "NoDisjointLivesets", "Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
+        MAJORITY_LEASE_UNLIMITED(3, "NoDisjointLivesets", "Lease", "byAnyNanos <= outageLimitNanos()", "true"),
+        LATE_WRITES_NOT_AWAITED(3, "NoDisjointLivesets", "Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
         WAIT_FROM_THE_DEADLINE(82, "NoDisjointLivesets", "Lease", "!snapshot.hasHangingWrite", "true");
 
         private final long firstSeed;
@@ -67,8 +65,7 @@ class RemountsScheduleTest {
         for (long seed = bug.firstSeed; seed < bug.firstSeed + MOST_SEEDS; seed++) {
             Violation violation = broken.run(seed).violation();
             if (violation != null && violation.checker().equals(bug.checker)) {
-                assertNull(sound.run(seed)
-                        .violation());
+                assertNull(sound.run(seed).violation());
                 return;
             } else if (violation != null) {
                 others.add(seed + ": " + violation.checker());

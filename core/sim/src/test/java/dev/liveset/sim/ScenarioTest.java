@@ -64,7 +64,9 @@ class ScenarioTest {
      */
     private record Variant(Scenario scenario, PlantedBug bug, Set<String> brokenBy) {
         String name() {
-            return bug == null ? scenario.name() : (scenario.name().isEmpty() ? "" : scenario.name() + "-") + bug.words();
+            return bug == null
+                    ? scenario.name()
+                    : (scenario.name().isEmpty() ? "" : scenario.name() + "-") + bug.words();
         }
 
         RunReport play(List<String> timeline, long seed) {
@@ -106,7 +108,11 @@ class ScenarioTest {
                 .filter(folder -> folder.matches(ONLY))
                 .map(folder -> dynamicContainer(
                         folder,
-                        variants(folder).stream().filter(variant -> chosen.test(folder, variant)).map(variant -> dynamicTest(variant.name().isEmpty() ? folder : variant.name(), () -> play(folder, variant)))));
+                        variants(folder).stream()
+                                .filter(variant -> chosen.test(folder, variant))
+                                .map(variant -> dynamicTest(
+                                        variant.name().isEmpty() ? folder : variant.name(),
+                                        () -> play(folder, variant)))));
     }
 
     @Test
@@ -216,8 +222,10 @@ class ScenarioTest {
             variants.add(new Variant(scenario, null, Set.of()));
             if (Files.exists(file)) {
                 Map<String, String> planted = properties(file);
-                PlantedBug bug = PlantedBug.valueOf(planted.get("rule").toUpperCase(Locale.ROOT).replace('-', '_'));
-                variants.add(new Variant(scenario, bug, Set.of(planted.get("broken-by").split("[,\\s]+", -1))));
+                PlantedBug bug = PlantedBug.valueOf(
+                        planted.get("rule").toUpperCase(Locale.ROOT).replace('-', '_'));
+                variants.add(new Variant(
+                        scenario, bug, Set.of(planted.get("broken-by").split("[,\\s]+", -1))));
             }
         }
         return variants;
@@ -253,7 +261,11 @@ class ScenarioTest {
         for (String line : serial.timeline()) {
             Matcher option = SERIAL.matcher(line);
             if (option.matches()) {
-                RunReport report = variant.play(serial.timeline().stream().filter(other -> !other.equals(line)).toList(), option.group(1) == null ? serial.seed() : Long.parseLong(option.group(1)));
+                RunReport report = variant.play(
+                        serial.timeline().stream()
+                                .filter(other -> !other.equals(line))
+                                .toList(),
+                        option.group(1) == null ? serial.seed() : Long.parseLong(option.group(1)));
                 assertTrue(variant.holds(report), () -> "on concurrent disks: " + report.violation());
             }
         }

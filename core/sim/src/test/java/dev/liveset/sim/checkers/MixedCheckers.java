@@ -12,7 +12,10 @@ public final class MixedCheckers {
     public static Checkers watch(SimPool pool, Toolstack toolstack) {
         Checkers checkers = new Checkers(pool);
         pool.showTo(List.of(
-                new MixedInstances(pool, toolstack), new MixedRemovals(pool), new FedByWrites(pool), checkers.moments()));
+                new MixedInstances(pool, toolstack),
+                new MixedRemovals(pool),
+                new FedByWrites(pool),
+                checkers.moments()));
         return checkers;
     }
 }

@@ -36,7 +36,9 @@ class CampaignTest {
 
     /** Every call of the disk fails. */
     private static Simulation failing(int hosts) {
-        return new Simulation(SimPools.fast(hosts), SimSettings.builder().disk(Duration.ofMillis(1), 1).build());
+        return new Simulation(
+                SimPools.fast(hosts),
+                SimSettings.builder().disk(Duration.ofMillis(1), 1).build());
     }
 
     private CampaignFile file() {
@@ -139,10 +141,11 @@ class CampaignTest {
         CampaignPlan plan = new CampaignPlan(2, 3, 5, 2);
         for (int run = 0; run < 2; run++) {
             try (CampaignFile file = file()) {
-                Campaign campaign =
-                        new Campaign(plan, CampaignTest::failing, file);
+                Campaign campaign = new Campaign(plan, CampaignTest::failing, file);
                 campaign.run(1, new PrintWriter(progress));
-                assertEquals(List.of(new CampaignTotals.Failing(2, 5), new CampaignTotals.Failing(3, 5)), campaign.totals().failing());
+                assertEquals(
+                        List.of(new CampaignTotals.Failing(2, 5), new CampaignTotals.Failing(3, 5)),
+                        campaign.totals().failing());
             }
         }
         assertTrue(progress.toString().contains("A rule did not hold: 2 hosts, seed 5"), progress::toString);

@@ -20,7 +20,8 @@ import picocli.CommandLine;
 class FailingScheduleTest {
     private static String simulate(String... arguments) {
         StringWriter out = new StringWriter();
-        CommandLine command = new CommandLine(new SimulateCommand(SimSettings.builder().disk(Duration.ofMillis(1), 1).build()));
+        CommandLine command = new CommandLine(new SimulateCommand(
+                SimSettings.builder().disk(Duration.ofMillis(1), 1).build()));
         assertEquals(1, command.setOut(new PrintWriter(out, true)).execute(arguments), out::toString);
         return out.toString();
     }
