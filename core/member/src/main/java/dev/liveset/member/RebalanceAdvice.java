@@ -3,7 +3,10 @@ package dev.liveset.member;
 import dev.liveset.HostSet;
 import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.Protection;
 import dev.liveset.failover.Rebalancing;
+import dev.liveset.failover.targets.Occupancy;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.targets.Imbalance;
 import dev.liveset.failover.targets.Targets;
@@ -29,7 +32,12 @@ final class RebalanceAdvice {
         Placements placements = new Placements(picture, before);
         int broken = placements.countBrokenRules();
         boolean missesTarget = placements.target() > 0 && tolerated(before, picture) < placements.target();
-        if (isChanging(picture, before) || broken == 0 && !missesTarget && !Imbalance.isLarge(before)) {
+        List<Integer> waiting = withoutRoom(before, IntStream.range(0, before.vmCount()).boxed().toList());
+        boolean isAutomatic = AutoMoves.areOn(picture.table().poolAttributes());
+        boolean hasNeed = (isAutomatic || picture.intent().draining() == HostSet.EMPTY)
+                && !isReturning(picture, before)
+                && (broken > 0 || missesTarget || Imbalance.isLarge(before));
+        if (picture.table().vms().stream().anyMatch(vm -> vm.move() != null) || waiting.isEmpty() && !hasNeed) {
             return Optional.empty();
         }
         Rebalancing plan = placements.rebalancing();
@@ -37,6 +45,11 @@ final class RebalanceAdvice {
         plan.moves().forEach(move -> moved.set(move.vm(), before.vm(move.vm()).on(move.to())));
         PlannerPool after = moved.build();
         List<String> gains = new ArrayList<>();
+        List<Integer> stillWaiting = withoutRoom(after, waiting);
+        List<String> helped = waiting.stream().filter(vm -> !stillWaiting.contains(vm)).map(vm -> before.vm(vm).name()).toList();
+        if (!helped.isEmpty()) {
+            gains.add("make room for " + helped.get(0) + ", which is down");
+        }
         if (missesTarget && tolerated(after, picture) >= placements.target()) {
             gains.add("let the pool tolerate " + Words.count(placements.target(), "host failure") + " again");
         }
@@ -46,10 +59,20 @@ final class RebalanceAdvice {
         if (plan.moves().stream().anyMatch(move -> Imbalance.isLarge(before, move)) && gap(after) < gap(before)) {
             gains.add("even out the hosts' memory in use from " + loads(before) + " to " + loads(after));
         }
-        return gains.isEmpty() || plan.moves().isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        Words.count(plan.moves().size(), "migration") + " would " + String.join(", and ", gains) + ".");
+        if (gains.isEmpty() || plan.moves().isEmpty() || helped.isEmpty() && !hasNeed) {
+            return Optional.empty();
+        }
+        String rest = isAutomatic ? " " + new RebalancingRest(picture, before, !helped.isEmpty()).sentence(plan.moves()) : "";
+        return Optional.of(Words.count(plan.moves().size(), "migration") + " would " + String.join(", and ", gains) + "." + rest);
+    }
+
+    /** Returns those of the VMs that are protected and down, and that no host could take. */
+    private static List<Integer> withoutRoom(PlannerPool pool, List<Integer> vms) {
+        Occupancy occupancy = new Occupancy(pool);
+        return vms.stream()
+                .filter(vm -> pool.vm(vm).host() < 0 && pool.vm(vm).protection() == Protection.PROTECTED)
+                .filter(vm -> IntStream.range(0, pool.hostCount()).noneMatch(host -> occupancy.canMove(vm, host)))
+                .toList();
     }
 
     private static int tolerated(PlannerPool pool, PoolPicture picture) {
@@ -58,11 +81,9 @@ final class RebalanceAdvice {
         return new Targets(0, false, unfit, picture.mostAtOnce()).tolerated(pool, new SearchingPlanner());
     }
 
-    private static boolean isChanging(PoolPicture picture, PlannerPool pool) {
+    private static boolean isReturning(PoolPicture picture, PlannerPool pool) {
         List<VmRecord> vms = picture.table().vms();
-        return picture.intent().draining() != HostSet.EMPTY
-                || vms.stream().anyMatch(vm -> vm.move() != null)
-                || picture.returnsVms()
+        return picture.returnsVms()
                         && IntStream.range(0, vms.size()).anyMatch(vm -> isAboutToReturn(vms.get(vm), pool, vm));
     }
 

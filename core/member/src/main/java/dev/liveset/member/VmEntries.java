@@ -101,6 +101,7 @@ record VmEntries(VmRecord vm, PoolTable table, long millis) {
         return Optional.ofNullable(run.permit())
                 .flatMap(permit -> AutoMoves.goalOf(vm, permit))
                 .map(goal -> switch (goal) {
+                    case ROOM -> " to make room for a VM that is down";
                     case TARGET -> " to restore the failure target";
                     case RULE -> " for a placement rule";
                     case BALANCE -> " to even out the use of memory";

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Finds the migrations of a {@link Rebalancing}. It repeatedly takes the migration that helps most, and then searches
  * breadth-first, within a limit, for a shorter list or one that restores more rules. If the pool still misses its target
- * after them, a {@link TargetSearch} goes first.
+ * after them, a {@link TargetSearch} goes first. A {@link RoomSearch} goes before all.
  */
 final class MoveSearch {
     /** Two hosts count as balanced if their loads differ by at most this share of the higher one. */
@@ -64,6 +64,11 @@ final class MoveSearch {
     }
 
     Rebalancing run() {
+        List<Move> room = new RoomSearch(pool, layout, mayMove).find();
+        if (!room.isEmpty()) {
+            // The VM starts as soon as it fits, so any further migration would be planned for the wrong pool.
+            return new Rebalancing(room, BrokenRule.in(Layout.after(pool, room), preferences), room.size() == 1, true);
+        }
         Rebalancing plain = forRulesAndBalance();
         PlannerPool after = Layout.after(pool, plain.moves());
         Tolerance reached = Tolerance.upTo(target, after, limits);
@@ -93,6 +98,10 @@ final class MoveSearch {
 
     /** See {@link Rebalancing#next}. */
     Optional<RebalanceStep> next() {
+        List<Move> room = new RoomSearch(pool, layout, mayMove).find();
+        if (!room.isEmpty()) {
+            return Optional.of(new RebalanceStep(room.get(0), Goal.ROOM));
+        }
         Tolerance now = Tolerance.of(pool, limits);
         if (target > 0 && now.hosts() < target) {
             Tolerance wanted = new Tolerance(target, now.rack());
@@ -151,15 +160,16 @@ final class MoveSearch {
         return List.of();
     }
 
-    /** Whether the pool tolerates this much during and after each migration. A VM has memory on both hosts meanwhile. */
+    /** Whether the pool tolerates this much after each migration. While a VM has memory on both hosts, the target is enough. */
     private boolean keeps(Tolerance tolerance, List<Move> moves) {
+        Tolerance meanwhile = new Tolerance(Math.min(target, tolerance.hosts()), tolerance.rack());
         PlannerPool state = pool;
         for (Move move : moves) {
             PlannerPool during = state.toBuilder()
                     .set(move.vm(), state.vm(move.vm()).migratingTo(move.to()))
                     .build();
             state = Layout.after(state, List.of(move));
-            if (!tolerance.holdsIn(during, limits) || !tolerance.holdsIn(state, limits)) {
+            if (!meanwhile.holdsIn(during, limits) || !tolerance.holdsIn(state, limits)) {
                 return false;
             }
         }

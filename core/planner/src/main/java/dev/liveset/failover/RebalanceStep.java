@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
 public record RebalanceStep(Rebalancing.Move move, Goal goal) {
     /** Why a VM moves, beginning with the goal that is pursued first. Later releases may add goals. */
     public enum Goal {
+        /** A protected VM is down, and fits on no host. */
+        ROOM,
         /** The pool tolerates fewer host failures than its target. */
         TARGET,
         /** A placement rule is broken. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param moves the migrations, in order
  * @param stillBroken the rules that stay broken after them
  * @param isFewest whether a search has shown that no shorter list achieves as much
- * @param isPartial whether the list was cut off at {@link #MAX_MOVES}, so that another run finds more
+ * @param isPartial whether another run may find more, because the list ends at {@link #MAX_MOVES} or when a VM can start
  */
 @NullMarked
 public record Rebalancing(List<Move> moves, List<BrokenRule> stillBroken, boolean isFewest, boolean isPartial) {
@@ -30,7 +30,8 @@ public record Rebalancing(List<Move> moves, List<BrokenRule> stillBroken, boolea
     /**
      * Calculates the migrations. They never lower the proven number of tolerated host failures for the sake of balance.
      * For the sake of a rule, they may lower it as far as {@code target}. If the pool misses that target, they restore it
-     * where a bounded search finds a way, even at the cost of a preference.
+     * where a bounded search finds a way, even at the cost of a preference. If a protected VM is down and fits on no host,
+     * the result has only the migrations that make room for it, whatever they cost.
      *
      * @param preferences one for each VM of the pool
      */
@@ -39,8 +40,9 @@ public record Rebalancing(List<Move> moves, List<BrokenRule> stillBroken, boolea
     }
 
     /**
-     * Calculates only the next migration, for a scheduler that rebalances unattended. It does not lower the proven number
-     * of tolerated host failures for any reason, not even while the VM has memory on both hosts.
+     * Calculates only the next migration, for a scheduler that rebalances unattended. It lowers the proven number of
+     * tolerated host failures only to make room for a VM that is down. While the VM has memory on both hosts, the number
+     * may fall to the target.
      *
      * <p>Carry the migration out, describe the pool again, and repeat until the result is empty. The call remembers
      * nothing, and a migration may only prepare the next one. To keep VMs from going back and forth, let {@code mayMove}

@@ -120,7 +120,7 @@ class RebalancingTest {
 
     @Test
     @Tag("slow")
-    void shouldNeverTolerateLessDuringOrAfterAStep() {
+    void shouldKeepTheTargetDuringAStepAndTolerateNoLessAfterIt() {
         int moves = 0;
         for (long seed = 0; seed < 300; seed++) {
             PlannerPool pool = seed % 2 == 0 ? random(new Random(seed)) : RackToleranceTest.racked(seed);
@@ -131,11 +131,43 @@ class RebalancingTest {
                         .set(move.vm(), pool.vm(move.vm()).migratingTo(move.to()))
                         .build();
                 pool = Layout.after(pool, List.of(move));
-                assertTrue(Math.max(0, Math.min(tolerated(during), tolerated(pool))) >= before, "seed " + seed);
+                assertTrue(Math.max(0, tolerated(during)) >= Math.min(1, before), "seed " + seed);
+                assertTrue(Math.max(0, tolerated(pool)) >= before, "seed " + seed);
                 moves++;
             }
         }
         assertTrue(moves > 100, moves + " moves");
+    }
+
+    @Test
+    void shouldFindEverySingleMigrationThatMakesRoomAndProposeOnlyListsThatDo() {
+        int helped = 0;
+        for (long seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            PlannerPool running = random(random);
+            long mib = mostFree(running) + 1 + random.nextInt(40);
+            PlannerPool.Builder waiting = running.toBuilder();
+            waiting.add(PlannerVm.named("down", mib));
+            PlannerPool pool = waiting.build();
+            Rebalancing plan = plan(pool, 1);
+            boolean hasSingle = IntStream.range(0, running.vmCount()).anyMatch(vm -> IntStream.range(0, running.hostCount())
+                    .filter(to -> to != running.vm(vm).host() && running.freeMib(to) >= running.vm(vm).memoryMib())
+                    .anyMatch(to -> running.freeMib(running.vm(vm).host()) + running.vm(vm).memoryMib() >= mib));
+            assertTrue(!hasSingle || plan.isPartial() && plan.moves().size() == 1, "seed " + seed);
+            if (plan.isPartial()) {
+                for (Move move : plan.moves()) {
+                    assertTrue(pool.freeMib(move.to()) >= pool.vm(move.vm()).memoryMib(), "seed " + seed);
+                    pool = Layout.after(pool, List.of(move));
+                }
+                assertTrue(mostFree(pool) >= mib, "seed " + seed);
+                helped++;
+            }
+        }
+        assertTrue(helped > 200, helped + " pools");
+    }
+
+    private static long mostFree(PlannerPool pool) {
+        return IntStream.range(0, pool.hostCount()).mapToLong(pool::freeMib).max().orElseThrow();
     }
 
     private static boolean hasSingleCure(PlannerPool pool) {

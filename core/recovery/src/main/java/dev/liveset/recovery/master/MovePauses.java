@@ -6,6 +6,7 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.moves.AutoMoves;
+import dev.liveset.recovery.moves.HostTrouble;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.VmNote;
 import java.util.List;
@@ -24,42 +25,6 @@ final class MovePauses {
     private static final int VM_MINUTES = 24 * 60 + TICK_MINUTES;
     private static final int BUSY_MINUTES = 20 + TICK_MINUTES;
     private static final int HOST_MINUTES = 6 * 60 + TICK_MINUTES;
-
-    /** A host gets no VMs after this many failed migrations in a row, or this many of its own failures. */
-    private static final int FAILED_MIGRATIONS = 3;
-
-    private static final int HOST_FAILURES = 2;
-
-    private static final String HOST_NOTE = "failing";
-
-    /**
-     * What has gone wrong with a host since its minutes last ran out.
-     *
-     * @param incarnation the one last seen, or 0 if the next one is expected, as after a planned reboot
-     */
-    private record Trouble(long incarnation, int failures, int failedMigrations, int minutes) {
-        static Trouble parse(String note) {
-            if (!note.matches("[0-9a-f]{1,16}(:[0-9]{1,4}){3}")) {
-                return new Trouble(0, 0, 0, 0);
-            }
-            String[] fields = note.split(":", -1);
-            return new Trouble(
-                    Long.parseUnsignedLong(fields[0], 16),
-                    Integer.parseInt(fields[1]),
-                    Integer.parseInt(fields[2]),
-                    Integer.parseInt(fields[3]));
-        }
-
-        String format() {
-            return Long.toHexString(incarnation) + ":" + failures + ":" + failedMigrations + ":" + minutes;
-        }
-
-        Trouble afterTick() {
-            return minutes > TICK_MINUTES
-                    ? new Trouble(incarnation, failures, failedMigrations, minutes - TICK_MINUTES)
-                    : new Trouble(incarnation, 0, 0, 0);
-        }
-    }
 
     private final RecoverySettings settings;
     private final MasterTable table;
@@ -90,11 +55,11 @@ final class MovePauses {
     /** The master cannot tell whether the VM or the host is at fault, so it counts against both. */
     void onFailed(VmId vm, int to, RecoveryView view) {
         table.note(VmNote.LEFT_ALONE, vm, Integer.toString(VM_MINUTES));
-        change(to, old -> new Trouble(old.incarnation, old.failures, old.failedMigrations + 1, HOST_MINUTES), view);
+        change(to, old -> new HostTrouble(old.incarnation(), old.failures(), old.failedMigrations() + 1, HOST_MINUTES), view);
     }
 
     void onArrived(int host, RecoveryView view) {
-        change(host, old -> new Trouble(old.incarnation, old.failures, 0, old.minutes), view);
+        change(host, old -> new HostTrouble(old.incarnation(), old.failures(), 0, old.minutes()), view);
     }
 
     boolean isLeftAlone(VmId vm) {
@@ -104,7 +69,7 @@ final class MovePauses {
     long failingHosts(RecoveryView view) {
         long failing = HostSet.EMPTY;
         for (int host = 0; host < view.hostCount; host++) {
-            if (of(host).failures >= HOST_FAILURES || of(host).failedMigrations >= FAILED_MIGRATIONS) {
+            if (of(host).isFailing()) {
                 failing = HostSet.with(failing, host);
             }
         }
@@ -115,20 +80,20 @@ final class MovePauses {
     void advance(RecoveryView view) {
         boolean hasPoolStayedUp = false;
         for (int host = 0; host < view.hostCount; host++) {
-            hasPoolStayedUp |= HostSet.contains(view.liveset, host) && of(host).incarnation == view.incarnation[host];
+            hasPoolStayedUp |= HostSet.contains(view.liveset, host) && of(host).incarnation() == view.incarnation[host];
         }
         for (long rest = view.countedHosts(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             long now = view.incarnation[host];
-            Trouble old = of(host);
+            HostTrouble old = of(host);
             if (table.intent().isInMaintenance(host)) {
-                change(host, any -> new Trouble(0, 0, 0, 0), view); // Somebody is looking after it.
+                change(host, any -> new HostTrouble(0, 0, 0, 0), view); // Somebody is looking after it.
             } else if (isExpectedToRestart(host, view)) {
-                change(host, any -> new Trouble(0, old.failures, old.failedMigrations, old.minutes), view);
-            } else if (HostSet.contains(view.liveset, host) && old.incarnation != now) {
-                Trouble next = old.incarnation != 0 && hasPoolStayedUp
-                        ? new Trouble(now, Math.min(HOST_FAILURES, old.failures + 1), 0, HOST_MINUTES)
-                        : new Trouble(now, old.failures, 0, old.minutes);
+                change(host, any -> new HostTrouble(0, old.failures(), old.failedMigrations(), old.minutes()), view);
+            } else if (HostSet.contains(view.liveset, host) && old.incarnation() != now) {
+                HostTrouble next = old.incarnation() != 0 && hasPoolStayedUp
+                        ? new HostTrouble(now, Math.min(HostTrouble.FAILURES, old.failures() + 1), 0, HOST_MINUTES)
+                        : new HostTrouble(now, old.failures(), 0, old.minutes());
                 change(host, any -> next, view);
             }
         }
@@ -149,7 +114,7 @@ final class MovePauses {
             table.note(VmNote.LEFT_ALONE, vm, countedDown(notes.get(vm)));
         }
         for (long rest = view.countedHosts(); rest != 0; rest &= rest - 1) {
-            change(HostSet.lowest(rest), Trouble::afterTick, view);
+            change(HostSet.lowest(rest), old -> old.after(TICK_MINUTES), view);
         }
     }
 
@@ -162,24 +127,24 @@ final class MovePauses {
     void forgetAll(RecoveryView view) {
         table.dropNotes(VmNote.LEFT_ALONE);
         for (int host = 0; host < view.hostCount; host++) {
-            if (!table.hostAttributes(host).get(HOST_NOTE).isEmpty()) {
+            if (!table.hostAttributes(host).get(HostTrouble.NOTE).isEmpty()) {
                 store(host, "", view);
             }
         }
     }
 
-    private Trouble of(int host) {
-        return Trouble.parse(table.hostAttributes(host).get(HOST_NOTE));
+    private HostTrouble of(int host) {
+        return HostTrouble.of(table.hostAttributes(host));
     }
 
-    private void change(int host, UnaryOperator<Trouble> change, RecoveryView view) {
+    private void change(int host, UnaryOperator<HostTrouble> change, RecoveryView view) {
         store(host, change.apply(of(host)).format(), view);
     }
 
     /** VMs and settings come first, so the note is left out on a full statefile. */
     private void store(int host, String note, RecoveryView view) {
         Attributes before = table.hostAttributes(host);
-        Attributes after = before.merge(new Attributes(HOST_NOTE + "=" + note));
+        Attributes after = before.merge(new Attributes(HostTrouble.NOTE + "=" + note));
         int growth = AttributeSpace.bytes(after) - AttributeSpace.bytes(before);
         if (growth <= 0 || table.attributeBytes() + growth <= AttributeSpace.room(table.size(), settings, view)) {
             table.setHostAttributes(host, after);

@@ -28,9 +28,9 @@ public enum VmNote {
     /** The VM is moving in the present round of automatic rebalancing, or has done so. */
     REBALANCED(AutoMoves.NOTE),
     /** The minutes for which automatic rebalancing leaves the VM alone. */
-    LEFT_ALONE("left-alone"),
+    LEFT_ALONE(AutoMoves.LEFT_ALONE_NOTE),
     /** The hosts from which automatic rebalancing has taken the VM. */
-    DEPARTED("departed");
+    DEPARTED(AutoMoves.DEPARTED_NOTE);
 
     private final String prefix;
 

@@ -10,6 +10,7 @@ import dev.liveset.failover.RebalanceStep;
 import dev.liveset.failover.Rebalancing;
 import dev.liveset.failover.VmPreference;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.VmView;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Finding.Kind;
@@ -81,8 +82,10 @@ final class Balance {
             }
             before = running();
             int now = operator.view().failuresTolerated().orElse(0);
-            judge.require(now >= tolerated, Kind.NEEDLESS_MOVE, "less tolerance", tolerated + " fell to " + now);
-            tolerated = now;
+            boolean isMoving = operator.view().vms().stream().anyMatch(vm -> vm.state() == VmView.State.MIGRATING);
+            int least = isMoving ? Math.min(tolerated, 1) : tolerated; // During a migration, the target is enough.
+            judge.require(now >= least, Kind.NEEDLESS_MOVE, "less tolerance", tolerated + " fell to " + now);
+            tolerated = isMoving ? tolerated : now;
         }
         neededMove(moved).ifPresent(move -> judge.require(false, Kind.MISSING_MOVE, "after a repair", move));
     }
