@@ -7,11 +7,11 @@ import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
 import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
-import dev.liveset.recovery.VmSpec;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Scanner;
 import java.util.UUID;
 
@@ -59,7 +59,7 @@ final class TestHost {
         while (input.hasNextInt()) {
             UUID host = member.view().get().host(hosts.get(input.nextInt() - 1)).orElseThrow().id();
             if (member.view().get().vm(VM).isEmpty()) {
-                member.operations().protect(VmSpec.builder(VM, "db1").memoryMib(16).build()).get().orThrow();
+                member.operations().add(VM, "db1", 16, Map.of()).get().orThrow();
                 member.operations().start(VM, host).done().get().orThrow();
             } else {
                 member.operations().migrate(VM, host).done().get().orThrow();
