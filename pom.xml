@@ -43,6 +43,7 @@
         <module>examples/stack</module>
         <module>examples/spring</module>
         <module>examples/kubernetes</module>
+        <module>examples/qemu</module>
         <module>benchmarks</module>
         <module>.ci/summary</module>
     </modules>

@@ -72,6 +72,7 @@ install_for() {
             install_for machines
             install_for takeovers
             install_optional curl curl
+            install_optional as binutils
             install_optional chromedriver chromium chromium-driver
             install_optional stonith_admin pacemaker pacemaker-cli-utils
             install_optional swtpm_setup swtpm swtpm-tools ovmf
