@@ -5,14 +5,14 @@ import dev.liveset.Words;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.Rebalancing;
-import dev.liveset.failover.targets.Occupancy;
-import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.targets.Imbalance;
+import dev.liveset.failover.targets.Occupancy;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.recovery.PlacementRules;
 import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import java.util.ArrayList;
@@ -32,7 +32,8 @@ final class RebalanceAdvice {
         Placements placements = new Placements(picture, before);
         int broken = placements.countBrokenRules();
         boolean missesTarget = placements.target() > 0 && tolerated(before, picture) < placements.target();
-        List<Integer> waiting = withoutRoom(before, IntStream.range(0, before.vmCount()).boxed().toList());
+        List<Integer> waiting =
+                withoutRoom(before, IntStream.range(0, before.vmCount()).boxed().toList());
         boolean isAutomatic = AutoMoves.areOn(picture.table().poolAttributes());
         boolean hasNeed = (isAutomatic || picture.intent().draining() == HostSet.EMPTY)
                 && !isReturning(picture, before)
@@ -46,7 +47,10 @@ final class RebalanceAdvice {
         PlannerPool after = moved.build();
         List<String> gains = new ArrayList<>();
         List<Integer> stillWaiting = withoutRoom(after, waiting);
-        List<String> helped = waiting.stream().filter(vm -> !stillWaiting.contains(vm)).map(vm -> before.vm(vm).name()).toList();
+        List<String> helped = waiting.stream()
+                .filter(vm -> !stillWaiting.contains(vm))
+                .map(vm -> before.vm(vm).name())
+                .toList();
         if (!helped.isEmpty()) {
             gains.add("make room for " + helped.get(0) + ", which is down");
         }
@@ -62,8 +66,10 @@ final class RebalanceAdvice {
         if (gains.isEmpty() || plan.moves().isEmpty() || helped.isEmpty() && !hasNeed) {
             return Optional.empty();
         }
-        String rest = isAutomatic ? " " + new RebalancingRest(picture, before, !helped.isEmpty()).sentence(plan.moves()) : "";
-        return Optional.of(Words.count(plan.moves().size(), "migration") + " would " + String.join(", and ", gains) + "." + rest);
+        String rest =
+                isAutomatic ? " " + new RebalancingRest(picture, before, !helped.isEmpty()).sentence(plan.moves()) : "";
+        return Optional.of(
+                Words.count(plan.moves().size(), "migration") + " would " + String.join(", and ", gains) + "." + rest);
     }
 
     /** Returns those of the VMs that are protected and down, and that no host could take. */
@@ -84,7 +90,7 @@ final class RebalanceAdvice {
     private static boolean isReturning(PoolPicture picture, PlannerPool pool) {
         List<VmRecord> vms = picture.table().vms();
         return picture.returnsVms()
-                        && IntStream.range(0, vms.size()).anyMatch(vm -> isAboutToReturn(vms.get(vm), pool, vm));
+                && IntStream.range(0, vms.size()).anyMatch(vm -> isAboutToReturn(vms.get(vm), pool, vm));
     }
 
     /** A return that waits for anything but its turn can take days, or never happen. */

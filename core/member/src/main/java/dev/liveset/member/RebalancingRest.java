@@ -34,15 +34,21 @@ final class RebalancingRest {
         List<VmRecord> vms = picture.table().vms();
         preferences = vms.stream().map(PlacementRules::preference).toList();
         departures = new Departures(
-                pool, preferences, picture.table().hostFailuresToTolerate(), vms.stream().map(vm -> vm.attributes().get(AutoMoves.DEPARTED_NOTE)).toList());
+                pool,
+                preferences,
+                picture.table().hostFailuresToTolerate(),
+                vms.stream()
+                        .map(vm -> vm.attributes().get(AutoMoves.DEPARTED_NOTE))
+                        .toList());
     }
 
     String sentence(List<Rebalancing.Move> plan) {
         return ofPool().or(() -> ofMoves(plan))
                 .map(why -> "Automatic rebalancing rests, because " + why + ".")
-                .orElse(isForRoom
-                        ? "Automatic rebalancing begins once no VM is starting or moving."
-                        : "Automatic rebalancing begins once the pool has been quiet for five minutes.");
+                .orElse(
+                        isForRoom
+                                ? "Automatic rebalancing begins once no VM is starting or moving."
+                                : "Automatic rebalancing begins once the pool has been quiet for five minutes.");
     }
 
     private Optional<String> ofPool() {
@@ -54,12 +60,14 @@ final class RebalancingRest {
         }
         return draining == HostSet.EMPTY || isForRoom
                 ? Optional.empty()
-                : Optional.of("of the maintenance or reboot of " + Words.few(picture.pool().names(draining)));
+                : Optional.of("of the maintenance or reboot of "
+                        + Words.few(picture.pool().names(draining)));
     }
 
     private Optional<String> ofMoves(List<Rebalancing.Move> plan) {
         int target = picture.table().hostFailuresToTolerate();
-        boolean hasOwnWay = Rebalancing.next(pool, preferences, target, move -> obstacle(move).isEmpty(), PlannerLimits.QUICK)
+        boolean hasOwnWay = Rebalancing.next(
+                        pool, preferences, target, move -> obstacle(move).isEmpty(), PlannerLimits.QUICK)
                 .filter(step -> !isForRoom || step.goal() == RebalanceStep.Goal.ROOM)
                 .isPresent();
         return hasOwnWay
@@ -77,10 +85,12 @@ final class RebalancingRest {
         String why = "";
         if (AutoMoves.hasOptedOut(vm)) {
             why = "stays put";
-        } else if (picture.vms().get(move.vm()).state() != PoolPicture.VmState.RUNS || !mobility.equals(VmMobility.FREE)) {
+        } else if (picture.vms().get(move.vm()).state() != PoolPicture.VmState.RUNS
+                || !mobility.equals(VmMobility.FREE)) {
             why = "cannot migrate now";
         } else if (!leftAlone.isEmpty()) {
-            why = "was placed by hand, or has failed to migrate, and is left alone for up to " + leftAlone + " more minutes";
+            why = "was placed by hand, or has failed to migrate, and is left alone for up to " + leftAlone
+                    + " more minutes";
         } else if (!isForRoom && Moves.home(vm) >= 0) {
             why = "is due to return to " + picture.name(Moves.home(vm));
         } else if (HostSet.contains(departures.hostsLeftBy(move.vm()), move.to())) {

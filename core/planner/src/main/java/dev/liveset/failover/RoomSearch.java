@@ -38,7 +38,8 @@ final class RoomSearch {
                 .limit(KINDS)
                 .toList();
         for (int vm : waiting) {
-            Optional<List<Move>> fewest = hosts().filter(host -> layout.arrays.receives[host] && layout.arrays.allows(vm, host))
+            Optional<List<Move>> fewest = hosts().filter(
+                            host -> layout.arrays.receives[host] && layout.arrays.allows(vm, host))
                     .mapToObj(host -> clearing(host, vm))
                     .filter(moves -> !moves.isEmpty())
                     .min(Comparator.<List<Move>>comparingInt(List::size).thenComparingLong(this::memoryMib));
@@ -82,7 +83,8 @@ final class RoomSearch {
         for (int i = 0; i < residents.size() && !layout.fits(waiting, host); i++) {
             int vm = residents.get(i);
             layout.stop(vm);
-            int to = hosts().filter(other -> other != host && layout.fits(vm, other) && mayMove.test(new Move(vm, host, other)))
+            int to = hosts().filter(
+                            other -> other != host && layout.fits(vm, other) && mayMove.test(new Move(vm, host, other)))
                     .boxed()
                     .min(Comparator.<Integer>comparingLong(other -> layout.penalty(vm, other))
                             .thenComparingDouble(other -> -layout.load(other, 0)))

@@ -150,9 +150,13 @@ class RebalancingTest {
             waiting.add(PlannerVm.named("down", mib));
             PlannerPool pool = waiting.build();
             Rebalancing plan = plan(pool, 1);
-            boolean hasSingle = IntStream.range(0, running.vmCount()).anyMatch(vm -> IntStream.range(0, running.hostCount())
-                    .filter(to -> to != running.vm(vm).host() && running.freeMib(to) >= running.vm(vm).memoryMib())
-                    .anyMatch(to -> running.freeMib(running.vm(vm).host()) + running.vm(vm).memoryMib() >= mib));
+            boolean hasSingle = IntStream.range(0, running.vmCount())
+                    .anyMatch(vm -> IntStream.range(0, running.hostCount())
+                            .filter(to -> to != running.vm(vm).host()
+                                    && running.freeMib(to) >= running.vm(vm).memoryMib())
+                            .anyMatch(to -> running.freeMib(running.vm(vm).host())
+                                            + running.vm(vm).memoryMib()
+                                    >= mib));
             assertTrue(!hasSingle || plan.isPartial() && plan.moves().size() == 1, "seed " + seed);
             if (plan.isPartial()) {
                 for (Move move : plan.moves()) {
@@ -167,7 +171,10 @@ class RebalancingTest {
     }
 
     private static long mostFree(PlannerPool pool) {
-        return IntStream.range(0, pool.hostCount()).mapToLong(pool::freeMib).max().orElseThrow();
+        return IntStream.range(0, pool.hostCount())
+                .mapToLong(pool::freeMib)
+                .max()
+                .orElseThrow();
     }
 
     private static boolean hasSingleCure(PlannerPool pool) {

@@ -66,7 +66,8 @@ class MakingRoomTest extends PoolFixture {
             done(operations().beginMaintenanceAnyway(host("h4")));
             done(operations().awaitMaintenance(host("h4")));
         } else if (obstacle.equals("an anti-affinity rule")) {
-            List.of("b", "d").forEach(vm -> done(operations().setVm(vms.get(vm), Map.of("group", "1", "apart", "always"))));
+            List.of("b", "d")
+                    .forEach(vm -> done(operations().setVm(vms.get(vm), Map.of("group", "1", "apart", "always"))));
         }
         done(operations().setPool("rebalance", "auto"));
         pool.play("lose-host h1");

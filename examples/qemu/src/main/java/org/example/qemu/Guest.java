@@ -100,7 +100,10 @@ final class Guest {
         try {
             command.addAll(Files.readAllLines(definitions.resolve(id + ".args")));
             Files.deleteIfExists(file("qmp"));
-            qemu = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(file("log").toFile()).start();
+            qemu = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(file("log").toFile())
+                    .start();
         } catch (IOException e) {
             throw VmNotStartedException.because(e);
         }
@@ -140,7 +143,8 @@ final class Guest {
     boolean kill() throws IOException {
         boolean isAlive = isAlive();
         if (isAlive) {
-            ProcessHandle.of(Long.parseLong(Files.readString(file("pid")).strip())).ifPresent(ProcessHandle::destroyForcibly);
+            ProcessHandle.of(Long.parseLong(Files.readString(file("pid")).strip()))
+                    .ifPresent(ProcessHandle::destroyForcibly);
         }
         return isAlive;
     }
@@ -170,7 +174,8 @@ final class Guest {
         }
     }
 
-    private static Map<?, ?> ask(SocketChannel monitor, BufferedReader lines, Map<String, ?> request) throws IOException {
+    private static Map<?, ?> ask(SocketChannel monitor, BufferedReader lines, Map<String, ?> request)
+            throws IOException {
         monitor.write(UTF_8.encode(JSON.std.asString(request)));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             Map<String, Object> message = JSON.std.mapFrom(line); // The greeting and events are skipped.

@@ -50,7 +50,8 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
         try (DirectoryStream<Path> pids = Files.newDirectoryStream(run, "*.pid")) {
             pids.forEach(pid -> guest(VmId.parse(pid.getFileName().toString().replace(".pid", ""))));
         }
-        migrations = (SSLServerSocket) tls.getServerSocketFactory().createServerSocket(self.getPort(), 0, self.getAddress());
+        migrations =
+                (SSLServerSocket) tls.getServerSocketFactory().createServerSocket(self.getPort(), 0, self.getAddress());
         migrations.setNeedClientAuth(true);
         inBackground(this::accept);
     }
@@ -66,7 +67,10 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
 
     @Override
     public Set<VmId> running() {
-        return look().stream().filter(sight -> sight.state().isHere()).map(VmSight::vm).collect(Collectors.toSet());
+        return look().stream()
+                .filter(sight -> sight.state().isHere())
+                .map(VmSight::vm)
+                .collect(Collectors.toSet());
     }
 
     @Override
@@ -94,7 +98,8 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
         Guest guest = guest(order.vm());
         long began = System.nanoTime();
         while (guest.look().state() == VmState.RUNNING && System.nanoTime() - began < timeout.toNanos()) {
-            guest.call("system_powerdown", Map.of()); // Again and again: a guest that is still booting misses the button.
+            guest.call(
+                    "system_powerdown", Map.of()); // Again and again: a guest that is still booting misses the button.
             TimeUnit.MILLISECONDS.sleep(500);
         }
         return !guest.look().state().isHere();
@@ -136,7 +141,8 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
                 work.run();
             } catch (IOException e) {
                 if (!migrations.isClosed()) {
-                    LoggerFactory.getLogger(QemuHypervisor.class).warn("A migration to this host has failed: {}", e.toString());
+                    LoggerFactory.getLogger(QemuHypervisor.class)
+                            .warn("A migration to this host has failed: {}", e.toString());
                 }
             }
         });

@@ -2,7 +2,6 @@ package org.example.qemu;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,13 +23,13 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import javax.net.ssl.TrustManagerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,7 +145,9 @@ class QemuContractTest extends HypervisorContract {
         vm = site.define(1, false);
         here.start(vm, PERMIT);
         there.start(vm, PERMIT);
-        assertTrue(assertThrows(IOException.class, () -> here.move(moveTo(2))).getMessage().contains("here already"));
+        assertTrue(assertThrows(IOException.class, () -> here.move(moveTo(2)))
+                .getMessage()
+                .contains("here already"));
         assertEquals(List.of(VmState.RUNNING), states(here));
         assertEquals(List.of(VmState.RUNNING), states(there));
     }
@@ -158,8 +159,11 @@ class QemuContractTest extends HypervisorContract {
         here.start(vm, PERMIT);
         site.awaitTick(vm.vm());
         InetSocketAddress address = Site.address(3, site.port());
-        try (ServerSocket dying = QemuHost.tls(site.shared).getServerSocketFactory().createServerSocket(site.port(), 0, address.getAddress())) {
-            FutureTask<Exception> move = new FutureTask<>(() -> assertThrows(Exception.class, () -> here.move(moveTo(3))));
+        try (ServerSocket dying = QemuHost.tls(site.shared)
+                .getServerSocketFactory()
+                .createServerSocket(site.port(), 0, address.getAddress())) {
+            FutureTask<Exception> move =
+                    new FutureTask<>(() -> assertThrows(Exception.class, () -> here.move(moveTo(3))));
             new Thread(move).start();
             try (Socket source = dying.accept()) {
                 DataInputStream in = new DataInputStream(source.getInputStream());
@@ -172,7 +176,10 @@ class QemuContractTest extends HypervisorContract {
             }
             move.get();
         }
-        Site.await("the guest resumes", () -> here.running().contains(vm.vm()) && outside(vm.vm()).status().equals("running"));
+        Site.await(
+                "the guest resumes",
+                () -> here.running().contains(vm.vm())
+                        && outside(vm.vm()).status().equals("running"));
         assertEquals(1, site.awaitTick(vm.vm()).boots());
     }
 
@@ -205,7 +212,8 @@ class QemuContractTest extends HypervisorContract {
         try (Socket stranger = keyless.getSocketFactory().createSocket()) {
             stranger.connect(Site.address(2, site.port()));
             assertThrows(IOException.class, () -> {
-                new DataOutputStream(stranger.getOutputStream()).writeUTF(vm.vm().toString());
+                new DataOutputStream(stranger.getOutputStream())
+                        .writeUTF(vm.vm().toString());
                 new DataInputStream(stranger.getInputStream()).readUTF();
             });
         }

@@ -53,10 +53,14 @@ class QemuFailoverTest {
 
     private void start(Site site, int host) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+        List<String> command =
+                new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), TestHost.class.getName()));
         command.addAll(List.of(shared.toString(), "" + site.port(), "" + host));
-        hosts.add(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(shared.resolve(host + ".log").toFile()).start());
+        hosts.add(new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(shared.resolve(host + ".log").toFile())
+                .start());
     }
 
     private void runOn(int host, int commands) throws Exception {

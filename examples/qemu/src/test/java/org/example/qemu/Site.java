@@ -40,7 +40,8 @@ final class Site {
                 .filter(line -> line.contains("keytool "))
                 .findFirst()
                 .orElseThrow());
-        run("as --32 -o guest.o '" + Path.of("../debian/guest.s").toAbsolutePath() + "' && objcopy -O binary -j .text guest.o guest.bin");
+        run("as --32 -o guest.o '" + Path.of("../debian/guest.s").toAbsolutePath()
+                + "' && objcopy -O binary -j .text guest.o guest.bin");
         try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
@@ -84,7 +85,8 @@ final class Site {
     }
 
     Counts counts(VmId vm) throws IOException {
-        ByteBuffer sector = ByteBuffer.wrap(Files.readAllBytes(disk(vm)), 512, 12).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer sector =
+                ByteBuffer.wrap(Files.readAllBytes(disk(vm)), 512, 12).order(ByteOrder.LITTLE_ENDIAN);
         return new Counts(sector.getInt(), sector.getInt(), sector.getInt());
     }
 

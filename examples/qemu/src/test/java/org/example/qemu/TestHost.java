@@ -37,7 +37,8 @@ final class TestHost {
 
     private static void run(ProcessGroup machine, Path shared, int port, int self) throws Exception {
         List<String> hosts = List.of("127.0.0.1:" + port, "127.0.0.2:" + port);
-        Hypervisor qemu = new QemuHypervisor(shared, shared.resolve("h" + self), Site.address(self, port), QemuHost.tls(shared));
+        Hypervisor qemu =
+                new QemuHypervisor(shared, shared.resolve("h" + self), Site.address(self, port), QemuHost.tls(shared));
         Member member = Member.builder()
                 .statefile(shared.resolve("statefile").toString())
                 .createIfMissing("test", hosts, TimingPresets.from(Duration.ofSeconds(8)))
@@ -57,7 +58,11 @@ final class TestHost {
         Site.await("both hosts join", () -> member.live().size() == 2);
         Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
         while (input.hasNextInt()) {
-            UUID host = member.view().get().host(hosts.get(input.nextInt() - 1)).orElseThrow().id();
+            UUID host = member.view()
+                    .get()
+                    .host(hosts.get(input.nextInt() - 1))
+                    .orElseThrow()
+                    .id();
             if (member.view().get().vm(VM).isEmpty()) {
                 member.operations().add(VM, "db1", 16, Map.of()).get().orThrow();
                 member.operations().start(VM, host).done().get().orThrow();

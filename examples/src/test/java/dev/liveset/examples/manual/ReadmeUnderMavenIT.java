@@ -39,16 +39,24 @@ class ReadmeUnderMavenIT {
 
     @Test
     void shouldRunTheReadmesTestWithThePluginsOfMaven387(@TempDir Path project) throws Exception {
-        String test = Files.readString(Path.of("..", "README.md")).split("```java\n", 3)[1].split("```", 2)[0];
-        Files.writeString(Files.createDirectories(project.resolve("src/test/java")).resolve("FailoverTest.java"), test);
-        String dependencies = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+        String test = Files.readString(Path.of("..", "README.md"))
+                .split("```java\n", 3)[1]
+                .split("```", 2)[0];
+        Files.writeString(
+                Files.createDirectories(project.resolve("src/test/java")).resolve("FailoverTest.java"), test);
+        String dependencies = Arrays.stream(
+                        System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(jar -> jar.matches(".*(junit-jupiter-api|junit-platform-commons|opentest4j|apiguardian).*"))
                 .map(jar -> DEPENDENCY.formatted(Path.of(jar).getFileName(), jar))
                 .collect(Collectors.joining());
-        dependencies += DEPENDENCY.formatted("liveset", Path.of("target/liveset.jar").toAbsolutePath());
+        dependencies +=
+                DEPENDENCY.formatted("liveset", Path.of("target/liveset.jar").toAbsolutePath());
         Files.writeString(project.resolve("pom.xml"), POM.formatted(dependencies));
 
-        Process maven = new ProcessBuilder("mvn", "-B", "test").directory(project.toFile()).redirectErrorStream(true).start();
+        Process maven = new ProcessBuilder("mvn", "-B", "test")
+                .directory(project.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(maven.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, maven.waitFor(), output);
         assertTrue(output.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), output);

@@ -55,7 +55,10 @@ final class MovePauses {
     /** The master cannot tell whether the VM or the host is at fault, so it counts against both. */
     void onFailed(VmId vm, int to, RecoveryView view) {
         table.note(VmNote.LEFT_ALONE, vm, Integer.toString(VM_MINUTES));
-        change(to, old -> new HostTrouble(old.incarnation(), old.failures(), old.failedMigrations() + 1, HOST_MINUTES), view);
+        change(
+                to,
+                old -> new HostTrouble(old.incarnation(), old.failures(), old.failedMigrations() + 1, HOST_MINUTES),
+                view);
     }
 
     void onArrived(int host, RecoveryView view) {
