@@ -18,10 +18,10 @@ final class TimingRelations {
         v = values;
     }
 
-    static List<TimingRelation> of(TimingValues values) {
+    static List<TimingRelation> of(TimingValues values, boolean besideXhad) {
         TimingRelations all = new TimingRelations(values);
         all.intervals();
-        all.storageLoss();
+        all.storageLoss(besideXhad);
         all.joining();
         all.pauses();
         all.limits();
@@ -37,9 +37,12 @@ final class TimingRelations {
         advise("R1", "T2", v.statefileTimeout(), "the oldest that healthy storage shows", age, Parameter.T2);
     }
 
-    private void storageLoss() {
-        long lost = v.statefileTimeout() + v.faultHandling() + v.granularity();
-        above("R2", "Ws", v.statefileWatchdogTimeout(), "T2 + D + granularity", lost, Parameter.Ws);
+    /** Either bound is enough, except beside xhad, where echoes count only under survival rule 2. */
+    private void storageLoss(boolean besideXhad) {
+        boolean byRule2 = besideXhad || v.outlastsStorageLoss() || v.untilRule2() <= v.untilEchoes();
+        String bound = byRule2 ? "T2 + D + granularity" : "max(3*t2, 4*t1) + tick + granularity";
+        long lost = (byRule2 ? v.untilRule2() : v.untilEchoes()) + v.granularity();
+        above("R2", "Ws", v.statefileWatchdogTimeout(), bound, lost, Parameter.Ws);
         above("R2", "Wh", v.heartbeatWatchdogTimeout(), "2*t1", 2 * v.heartbeatInterval(), Parameter.Wh);
     }
 

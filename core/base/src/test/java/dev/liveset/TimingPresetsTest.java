@@ -29,6 +29,22 @@ class TimingPresetsTest {
     }
 
     @Test
+    void shouldRemoveAHostInHalfTheTimeAndSurviveTheSameStallWhenResponsive() {
+        Timings responsive = TimingPresets.responsive();
+        Timings balanced = TimingPresets.balanced();
+        assertTrue(2 * responsive.watchdogTimeoutNanos() < balanced.watchdogTimeoutNanos());
+        assertEquals(balanced.proof().storageStall(), responsive.proof().storageStall());
+        assertTrue(responsive.proof().failoverWithoutStorage().nanos() > responsive.storageGraceNanos());
+        assertEquals(SECOND / 2, responsive.lastWordsNanos());
+    }
+
+    @Test
+    void shouldSurviveAPathFailoverOfIscsiWithShortTimeouts() {
+        assertTrue(TimingPresets.fast().proof().storageStall().nanos() > 15 * SECOND);
+        assertEquals(24 * SECOND, TimingPresets.from(Duration.ofSeconds(2)).storageGraceNanos());
+    }
+
+    @Test
     void shouldSurviveAMinuteOfHungStorageWhenPatient() {
         assertTrue(TimingPresets.patient().proof().storageMargin().nanos() > 60 * SECOND);
     }
@@ -54,9 +70,17 @@ class TimingPresetsTest {
     }
 
     @Test
-    void shouldRefuseXenServersDerivationWhereAHungDiskWouldResetThePool() {
-        LivesetException refusal = assertThrows(LivesetException.class, () -> TimingPresets.xenserver(300));
-        assertTrue(refusal.getMessage().contains("R2"), refusal::getMessage);
+    void shouldObjectToXenServersLongTimeoutsOnlyBesideXhad() {
+        assertTrue(TimingPresets.xenserver(300).proof().isSafe());
+        TimingProof besideXhad =
+                TimingPresets.xenserverBuilder(300).buildBesideXhad().proof();
+        assertTrue(besideXhad.broken().get(0).contains("R2 demands Ws > T2 + D"), besideXhad::report);
+    }
+
+    /** Hosts of two releases must derive the same timings, or they could not form a pool. */
+    @Test
+    void shouldDeriveTheWatchdogTimeoutOfEarlierReleases() {
+        assertEquals(23_500_000_000L, TimingPresets.from(Duration.ofSeconds(18)).watchdogTimeoutNanos());
     }
 
     @Property
@@ -69,7 +93,7 @@ class TimingPresetsTest {
     @Test
     void shouldNameThePresetsWhenAskedForAnother() {
         LivesetException unknown = assertThrows(LivesetException.class, () -> TimingPresets.named("quick"));
-        assertTrue(unknown.getMessage().contains("fast, balanced, patient"), unknown::getMessage);
+        assertTrue(unknown.getMessage().contains("fast, responsive, balanced, patient"), unknown::getMessage);
         assertThrows(LivesetException.class, () -> TimingPresets.from(Duration.ofMillis(999)));
         assertThrows(LivesetException.class, () -> TimingPresets.from(Duration.ofDays(1_000_000)));
     }

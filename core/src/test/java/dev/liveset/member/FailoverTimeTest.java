@@ -48,7 +48,7 @@ class FailoverTimeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"fast, XENSERVER", "balanced, MAJORITY"})
+    @CsvSource({"fast, XENSERVER", "responsive, XENSERVER", "balanced, MAJORITY"})
     @Tag("slow")
     void shouldRestartTheMastersVmWithinTheStatedTimeOnASlowDisk(String preset, PoolConfig.Policy policy) {
         PoolConfig config = config(preset, policy);
@@ -92,6 +92,7 @@ class FailoverTimeTest {
     @Test
     void shouldRecommendOnlyWhatEnoughMeasurementsAllow() {
         assertEquals(Optional.of("fast"), preset(PoolConfig.Policy.XENSERVER, 5, 1000));
+        assertEquals(Optional.of("responsive"), preset(PoolConfig.Policy.XENSERVER, 60, 1000));
         assertEquals(Optional.of("balanced"), preset(PoolConfig.Policy.MAJORITY, 5, 1000));
         assertEquals(Optional.of("patient"), preset(PoolConfig.Policy.XENSERVER, 200, 1000));
         assertEquals(Optional.empty(), preset(PoolConfig.Policy.XENSERVER, 900, 1000));

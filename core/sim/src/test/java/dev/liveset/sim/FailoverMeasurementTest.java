@@ -19,7 +19,7 @@ class FailoverMeasurementTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fast", "balanced", "patient"})
+    @ValueSource(strings = {"fast", "responsive", "balanced", "patient"})
     void shouldNeverTakeLongerThanWasProven(String preset) {
         for (int hosts = 2; hosts <= 4; hosts++) {
             FailoverFigures figures = FailoverMeasurement.run(pool(hosts, preset), hosts, FAILURES);

@@ -23,7 +23,7 @@ class OneFaultCostsOneHostTest {
 
     static Stream<Arguments> timingsAndSteps() {
         List<Arguments> all = new ArrayList<>();
-        for (String name : List.of("default", "fast", "balanced", "patient")) {
+        for (String name : List.of("default", "fast", "responsive", "balanced", "patient")) {
             for (Duration step : List.of(Duration.ofNanos(1), Duration.ofSeconds(1), Duration.ofSeconds(10))) {
                 for (String fault : FAULTS) {
                     all.add(Arguments.of(name, step, fault));

@@ -104,8 +104,8 @@ class BadInputIT {
 
     @Test
     void shouldRefuseUnsafeTimings() throws Exception {
-        pool.write("watchdog", "4 s / 3 s");
-        refuses("relation R2 demands Ws > T2 + D", pool.host());
+        pool.write("watchdog", "4 s / 1 s");
+        refuses("relation R2 demands Ws > max(3*t2, 4*t1)", pool.host());
         pool.write("heartbeat", "250 quick / 2 s");
         refuses("is not a duration", pool.host());
     }

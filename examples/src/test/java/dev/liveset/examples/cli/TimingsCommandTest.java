@@ -46,13 +46,13 @@ class TimingsCommandTest {
 
     @Test
     void shouldRefuseWithTheInequalityAndWhatMendsIt() {
-        int code = run("timings", "--t1", "1", "--T1", "5", "--t2", "1", "--T2", "5", "--Wh", "5", "--Ws", "7");
+        int code = run("timings", "--t1", "1", "--T1", "5", "--t2", "1", "--T2", "5", "--Wh", "5", "--Ws", "4");
         assertEquals(1, code);
         assertTrue(out.toString().endsWith("refused\n"), out::toString);
-        String sentence = "Refused: relation R2 demands Ws > T2 + D + granularity, but 7.000 s <= 8.225 s;"
-                + " set Ws to 8.226 s.";
+        String sentence = "Refused: relation R2 demands Ws > max(3*t2, 4*t1) + tick + granularity,"
+                + " but 4.000 s <= 4.200 s; set Ws to 4.201 s.";
         assertTrue(err.toString().contains(sentence), err::toString);
-        assertEquals(0, run("timings", "--T1", "5", "--T2", "5", "--Wh", "5", "--Ws", "8.226"), err::toString);
+        assertEquals(0, run("timings", "--T1", "5", "--T2", "5", "--Wh", "5", "--Ws", "4.201"), err::toString);
     }
 
     @Test
@@ -63,7 +63,7 @@ class TimingsCommandTest {
         assertEquals(1, run("timings", "--Ws", "1e300"));
         assertEquals(1, run("timings", "--xenserver", "5"));
         assertEquals(1, run("timings", "--preset", "quick"));
-        assertTrue(err.toString().contains("choose one of fast, balanced, patient"), err::toString);
+        assertTrue(err.toString().contains("choose one of fast, responsive, balanced, patient"), err::toString);
         assertTrue(err.toString().lines().allMatch(line -> line.endsWith(".")), err::toString);
     }
 

@@ -28,7 +28,7 @@ enum Fault {
         }
     },
     /** Every read and write of the statefile fails immediately with an I/O error. */
-    STORAGE_FAILS(20, true, VerdictCode.STATEFILE_LOST) {
+    STORAGE_FAILS(36, true, VerdictCode.STATEFILE_LOST) {
         @Override
         void strike(Machine machine) {
             machine.storageFails(true);
@@ -40,7 +40,7 @@ enum Fault {
         }
     },
     /** Reads and writes of the statefile hang. They complete when the fault ends. */
-    STORAGE_HANGS(20, true, VerdictCode.STATEFILE_LOST) {
+    STORAGE_HANGS(36, true, VerdictCode.STATEFILE_LOST) {
         @Override
         void strike(Machine machine) {
             machine.storageHangs(true);
@@ -52,7 +52,7 @@ enum Fault {
         }
     },
     /** The statefile's disk is unplugged. The machine's kernel releases it after a few seconds. */
-    STORAGE_PULLED(25, true, VerdictCode.STATEFILE_LOST) {
+    STORAGE_PULLED(41, true, VerdictCode.STATEFILE_LOST) {
         @Override
         void strike(Machine machine) {
             machine.storage(false);

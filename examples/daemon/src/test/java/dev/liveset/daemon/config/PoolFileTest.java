@@ -51,7 +51,8 @@ class PoolFileTest {
         means("balanced", TimingPresets.balanced());
         means("patient", TimingPresets.patient());
         means("default", Timings.builder().build());
-        assertTrue(refusal("statefile = sf\ntimings = quick").contains("write fast, balanced, patient or default"));
+        assertTrue(refusal("statefile = sf\ntimings = quick")
+                .contains("write fast, responsive, balanced, patient or default"));
     }
 
     @Test

@@ -146,7 +146,7 @@ class XhadConfTest {
     void shouldRefuseABrokenRelationByItsNameAndItsElements() {
         String r1 = refusedWith("<HeartbeatInterval>1", "<HeartbeatInterval>2");
         assertTrue(r1.contains("line 8: ") && r1.contains("R1") && r1.contains("t1 is HeartbeatInterval"), r1);
-        String r2 = refusedWith("<StateFileWatchdogTimeout>10", "<StateFileWatchdogTimeout>7");
+        String r2 = refusedWith("<StateFileWatchdogTimeout>10", "<StateFileWatchdogTimeout>4");
         assertTrue(r2.contains("R2") && r2.contains("Ws is StateFileWatchdogTimeout"), r2);
         String r3 = refusedWith("<BootJoinTimeout>20", "<BootJoinTimeout>11");
         assertTrue(r3.contains("R3") && r3.contains("Tboot is BootJoinTimeout"), r3);
@@ -159,7 +159,7 @@ class XhadConfTest {
         XhadConf conf = read(captured, Mode.INTEROP);
         assertEquals(1, conf.warnings().size(), conf.warnings()::toString);
         assertTrue(conf.warnings().get(0).contains("R2"), conf.warnings().get(0));
-        assertTrue(refused(captured).contains("R2"), "all hosts ours: refused");
+        assertTrue(read(captured, Mode.STRICT).warnings().isEmpty(), "without xhad, echoes feed the watchdog");
         assertTrue(refused(captured.replace("<BootJoinTimeout>20", "<BootJoinTimeout>7"), Mode.INTEROP)
                 .contains("R3"));
     }

@@ -39,7 +39,8 @@ final class PairOptions {
     @Option(
             names = "--timings",
             paramLabel = "PRESET",
-            description = "With --pairs or --pair: fast, balanced or patient (default: those of --pool, or balanced).")
+            description =
+                    "With --pairs or --pair: a preset such as responsive (default: those of --pool, or balanced).")
     private String preset;
 
     boolean isGiven() {

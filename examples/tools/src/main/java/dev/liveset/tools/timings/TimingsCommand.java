@@ -72,7 +72,7 @@ public final class TimingsCommand implements Callable<Integer> {
         @Option(
                 names = "--preset",
                 paramLabel = "NAME",
-                description = "A preset of the library: fast, balanced or patient.")
+                description = "A preset of the library: fast, responsive, balanced or patient.")
         private String preset;
 
         @Option(
