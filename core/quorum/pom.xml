@@ -32,6 +32,10 @@
             <artifactId>liveset-fencing</artifactId>
         </dependency>
         <dependency>
+            <groupId>dev.liveset</groupId>
+            <artifactId>liveset-observer</artifactId>
+        </dependency>
+        <dependency>
             <groupId>net.jqwik</groupId>
             <artifactId>jqwik</artifactId>
             <scope>test</scope>

@@ -89,7 +89,7 @@ class ArchitectureTest {
             Map.entry("heartbeat", Set.of("")),
             Map.entry("statefile", Set.of("")),
             Map.entry("quorum.roles", Set.of("", "heartbeat", "statefile")),
-            Map.entry("quorum", Set.of("", "quorum.roles", "heartbeat", "statefile", "fencing")),
+            Map.entry("quorum", Set.of("", "quorum.roles", "heartbeat", "statefile", "fencing", "observer")),
             Map.entry("fencing", Set.of("")),
             Map.entry("failover", Set.of("")),
             Map.entry("failover.targets", Set.of("failover")),

@@ -41,7 +41,7 @@ class ModuleExamplesTest {
         "statefile, base statefile, codec",
         "codec, base codec heartbeat planner recovery statefile, codec",
         "fencing, base fencing, fencing",
-        "quorum, base fencing heartbeat quorum statefile, quorum",
+        "quorum, base fencing heartbeat observer quorum statefile, quorum",
         "planner, planner, planner"
     })
     void shouldPrintWhatTheDocumentationSays(String module, String needed, String runsWith) throws Exception {

@@ -110,8 +110,7 @@ class PublicApiTest {
     void shouldExposeNoInternalTypeThroughTheApi() {
         List<String> problems = new ArrayList<>();
         for (Class<?> type : TYPES.values()) {
-            // The quorum's two sides are shown to be read, not called, and they take the internal messages.
-            if (isInternal(type) || type.getPackageName().equals("dev.liveset.quorum.roles")) {
+            if (isInternal(type)) {
                 continue;
             }
             for (Field field : type.getDeclaredFields()) {

@@ -2,7 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.quorum.QuorumEngine;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.List;
 final class StartConfirmations {
     private final AgentParts parts;
     private final PoolConfig pool;
-    private final LivesetQuorum quorum;
+    private final QuorumEngine quorum;
     private boolean isPending;
 
     StartConfirmations(AgentParts parts) {

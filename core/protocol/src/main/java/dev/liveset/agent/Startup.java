@@ -5,7 +5,7 @@ import dev.liveset.RuleBranch;
 import dev.liveset.Timings;
 import dev.liveset.agent.checks.ConfigMismatchCheck;
 import dev.liveset.heartbeat.HeartbeatMessage;
-import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.quorum.QuorumEngine;
 import dev.liveset.quorum.Sightings;
 import dev.liveset.statefile.StatefileSnapshot;
 
@@ -16,7 +16,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 final class Startup {
     private final AgentParts parts;
     private final Lifecycle lifecycle;
-    private final LivesetQuorum quorum;
+    private final QuorumEngine quorum;
     private final Timings timings;
     private final ConfigMismatchCheck configCheck;
     private long bornNanos = Sightings.NEVER;

@@ -11,13 +11,13 @@ import dev.liveset.heartbeat.HeartbeatMessage;
 import dev.liveset.statefile.HostSection;
 
 /**
- * The {@link LivesetQuorum} that hosts use. It combines the classes of this package to implement the membership rules
+ * The {@link QuorumEngine} that hosts use. It combines the classes of this package to implement the membership rules
  * in <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>.
  *
  * @hidden
  */
 @Internal
-public final class RendezvousQuorum implements LivesetQuorum {
+public final class RendezvousQuorum implements QuorumEngine {
     private final LivesetState state;
     private final Sightings seen;
     private final Domains domains;

@@ -521,7 +521,7 @@ public final class Sightings {
     }
 
     /**
-     * The fields of a {@link HostSection} that {@link LivesetQuorum} needs, for callers that fill in only those.
+     * The fields of a {@link HostSection} that {@link QuorumEngine} needs, for callers that fill in only those.
      *
      * @hidden
      */

@@ -1,8 +1,7 @@
 /**
  * The membership protocol, which decides which hosts are in the liveset and which of them is master; see
- * <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>. An application asks who would survive a fault with
- * {@link dev.liveset.quorum.LivesetQuorum#survivalFacts}, and takes part in a running quorum through
- * {@link dev.liveset.quorum.QuorumAdvisor}. The rest is internal.
+ * <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>. An application reads its decisions from a
+ * {@link dev.liveset.quorum.LivesetQuorum}, and takes part in them through a {@link dev.liveset.quorum.QuorumAdvisor}.
  *
  * <ul>
  *   <li><b>Input:</b> the other hosts' heartbeats and statefile sections, and the time.
@@ -11,7 +10,7 @@
  *   <li><b>First test to read:</b> {@code WhoSurvivesTest}.
  * </ul>
  *
- * <p>This example pulls one cable at a time in a pool of three:
+ * <p>This example needs no running pool. It asks who survives when one cable at a time is pulled:
  *
  * <pre>{@code
  * Connectivity pool = Connectivity.of(3);

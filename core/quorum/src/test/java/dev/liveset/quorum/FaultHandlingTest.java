@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.HostSet;
 import dev.liveset.Phase;
 import dev.liveset.Timings;
-import dev.liveset.quorum.LivesetQuorum.Fence;
+import dev.liveset.quorum.QuorumEngine.Fence;
 import dev.liveset.quorum.QuorumFixture.Peer;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 
 /** What a quorum tells of itself and of the others. */
-class LivesetQuorumTest {
+class QuorumEngineTest {
     private static final long MILLI = QuorumFixture.MILLI;
 
     private final QuorumFixture fixture = QuorumFixture.online(3, 1);
@@ -37,9 +37,9 @@ class LivesetQuorumTest {
     /** The proxy has only the methods that a quorum must have, and passes those on to ours. */
     @Test
     void shouldTakePacketsAndSectionsFieldByFieldToo() {
-        LivesetQuorum plain = (LivesetQuorum) Proxy.newProxyInstance(
+        QuorumEngine plain = (QuorumEngine) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {LivesetQuorum.class},
+                new Class<?>[] {QuorumEngine.class},
                 (proxy, method, arguments) -> method.isDefault()
                         ? InvocationHandler.invokeDefault(proxy, method, arguments)
                         : method.invoke(fixture.quorum, arguments));
