@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The next events for a reader with a cursor. They depend only on the log's entries and the cursor, and not on the order
@@ -35,17 +38,10 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
         if (!cursor.lacksPartOf(end)) {
             return new JournalBatch(List.of(), cursor);
         }
-        List<Positioned> had = new ArrayList<>();
-        List<Positioned> fresh = new ArrayList<>();
-        for (Positioned event : log.stored(0)) {
-            JournalEntry entry = event.entry();
-            if (entry.author() != JournalEntry.LOCAL && entry.stamp() <= end.stampOf(entry.author())) {
-                (entry.stamp() > cursor.stampOf(entry.author()) ? fresh : had).add(event);
-            }
-        }
+        List<Positioned> fresh = log.next(cursor::stampOf, end::hasHad, MAX_EVENT_BYTES / RECORD_BYTES);
         fresh.sort(Comparator.comparing(Positioned::entry, ORDER));
         List<Positioned> page = firstPage(fresh, Positioned::entry);
-        Map<String, Topic> topics = topicsIn(page, had);
+        Map<String, Topic> topics = topicsIn(page, entry -> cursor.hasHad(entry) && end.hasHad(entry), log);
 
         Map<Integer, Long> stamps = new HashMap<>(cursor.stamps());
         List<Positioned> events = new ArrayList<>();
@@ -80,18 +76,23 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
         return events.subList(0, count);
     }
 
-    private static Map<String, Topic> topicsIn(List<Positioned> page, List<Positioned> had) {
+    private static Map<String, Topic> topicsIn(List<Positioned> page, Predicate<JournalEntry> isHad, JournalLog log) {
         Map<String, Topic> topics = new HashMap<>();
-        page.forEach(event -> topics.putIfAbsent(event.entry().topic(), new Topic()));
-        topics.remove("");
-        for (Positioned event : topics.isEmpty() ? List.<Positioned>of() : had) {
-            Topic topic = topics.get(event.entry().topic());
-            if (topic != null) {
-                topic.entries.add(event.entry());
-            }
-        }
-        topics.values().forEach(Topic::recount);
+        page.stream()
+                .map(Positioned::entry)
+                .filter(entry -> !entry.topic().isEmpty())
+                .collect(Collectors.groupingBy(JournalEntry::topic))
+                .forEach((topic, fresh) -> topics.put(topic, new Topic(decisive(fresh, isHad, log))));
         return topics;
+    }
+
+    /** Returns the reader's entries that tell whether these about one topic are news. Only a unique event needs them all. */
+    private static List<JournalEntry> decisive(List<JournalEntry> fresh, Predicate<JournalEntry> isHad, JournalLog log) {
+        JournalEntry first = fresh.get(0);
+        List<JournalEntry> last = log.about(first.topic(), isHad, had -> ORDER.compare(had, first) < 0);
+        return Stream.concat(fresh.stream(), last.stream()).allMatch(entry -> entry.uniqueEvent().isEmpty())
+                ? last
+                : log.about(first.topic(), isHad, any -> false);
     }
 
     /** The reader's entries about one topic, and how many of them the history shows. */
@@ -99,6 +100,11 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
         private final NavigableSet<JournalEntry> entries = new TreeSet<>(ORDER);
         private Repetitions repetitions = new Repetitions();
         private int news;
+
+        Topic(List<JournalEntry> had) {
+            entries.addAll(had);
+            recount();
+        }
 
         /** Returns whether the history grows. The reader may have had the later of two entries for one change first. */
         boolean add(JournalEntry entry) {
@@ -112,7 +118,7 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
             return news > before;
         }
 
-        void recount() {
+        private void recount() {
             repetitions = new Repetitions();
             news = 0;
             entries.forEach(this::count);

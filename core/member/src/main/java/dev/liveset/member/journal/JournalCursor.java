@@ -54,6 +54,10 @@ public record JournalCursor(String generation, Map<Integer, Long> stamps) {
         return stamps.getOrDefault(author, 0L);
     }
 
+    boolean hasHad(JournalEntry entry) {
+        return entry.stamp() <= stampOf(entry.author());
+    }
+
     /** Returns whether a reader at the other cursor has had an entry that a reader at this one has not. */
     public boolean lacksPartOf(JournalCursor other) {
         return other.stamps.entrySet().stream().anyMatch(newest -> newest.getValue() > stampOf(newest.getKey()));

@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.NavigableSet;
 import java.util.stream.Stream;
+import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 
 /**
  * One host's copy of the journal. It keeps the newest entry of each topic however old that is, so that any host can
@@ -39,8 +43,9 @@ public final class JournalLog {
     private record Item(Positioned event, Positioned shown) {}
 
     private final NavigableMap<Long, Item> byPosition = new TreeMap<>();
-    private final Map<Integer, NavigableMap<Long, JournalEntry>> byAuthor = new TreeMap<>();
+    private final Map<Integer, NavigableMap<Long, Positioned>> byAuthor = new TreeMap<>();
     private final Map<String, JournalEntry> byTopic = new LinkedHashMap<>();
+    private final Map<String, NavigableSet<JournalEntry>> allOfTopic = new HashMap<>();
     private final long[] stamps = new long[HostSet.MAX_HOSTS];
 
     /**
@@ -76,7 +81,7 @@ public final class JournalLog {
     }
 
     private long newestOf(int author) {
-        NavigableMap<Long, JournalEntry> entries = byAuthor.get(author);
+        NavigableMap<Long, Positioned> entries = byAuthor.get(author);
         return entries == null ? 0 : entries.lastKey();
     }
 
@@ -87,7 +92,7 @@ public final class JournalLog {
             int author = entries.getKey();
             long stamp = theirs[author];
             var next = entries.getValue().ceilingEntry(stamp);
-            if (next == null || next.getKey() == stamp || next.getValue().previous() >= stamp) {
+            if (next == null || next.getKey() == stamp || next.getValue().entry.previous() >= stamp) {
                 continue;
             }
             Long known = skipped.get(author);
@@ -166,7 +171,10 @@ public final class JournalLog {
             byTopic.put(topic, entry);
         }
         if (entry.author() != JournalEntry.LOCAL) {
-            byAuthor.computeIfAbsent(entry.author(), any -> new TreeMap<>()).put(entry.stamp(), entry);
+            byAuthor.computeIfAbsent(entry.author(), any -> new TreeMap<>()).put(entry.stamp(), event);
+            if (!topic.isEmpty()) {
+                allOfTopic.computeIfAbsent(topic, any -> new TreeSet<>(JournalLog::order)).add(entry);
+            }
             skipped.remove(entry.author(), entry.stamp());
             Long awaited = skipped.get(entry.author());
             if (awaited == null) {
@@ -217,6 +225,7 @@ public final class JournalLog {
         byTopic.remove(event.entry.topic(), event.entry);
         if (event.entry.author() != JournalEntry.LOCAL) {
             byAuthor.get(event.entry.author()).remove(event.entry.stamp());
+            allOfTopic.computeIfPresent(event.entry.topic(), (topic, all) -> all.remove(event.entry) && all.isEmpty() ? null : all);
         }
         noteDropped(event.position());
     }
@@ -239,6 +248,35 @@ public final class JournalLog {
         return byPosition.tailMap(after, false).values().stream()
                 .map(Item::event)
                 .toList();
+    }
+
+    /** Returns each author's first entries after a stamp, up to one that is not wanted. */
+    synchronized List<Positioned> next(IntToLongFunction after, Predicate<JournalEntry> isWanted, int mostOfAuthor) {
+        List<Positioned> found = new ArrayList<>();
+        byAuthor.forEach((author, entries) -> {
+            int most = found.size() + mostOfAuthor;
+            for (Positioned event : entries.tailMap(after.applyAsLong(author), false).values()) {
+                if (found.size() == most || !isWanted.test(event.entry)) {
+                    break;
+                }
+                found.add(event);
+            }
+        });
+        return found;
+    }
+
+    /** Returns the wanted entries about a topic, newest first, and stops after one that is enough. */
+    synchronized List<JournalEntry> about(String topic, Predicate<JournalEntry> isWanted, Predicate<JournalEntry> isEnough) {
+        List<JournalEntry> found = new ArrayList<>();
+        for (JournalEntry entry : allOfTopic.getOrDefault(topic, Collections.emptyNavigableSet()).descendingSet()) {
+            if (isWanted.test(entry)) {
+                found.add(entry);
+                if (isEnough.test(entry)) {
+                    break;
+                }
+            }
+        }
+        return found;
     }
 
     /**
@@ -318,7 +356,7 @@ public final class JournalLog {
         for (int author = 0; author < stamps.length; author++) {
             if (stamps[author] > theirs[author]) {
                 JournalEntry next =
-                        byAuthor.get(author).higherEntry(theirs[author]).getValue();
+                        byAuthor.get(author).higherEntry(theirs[author]).getValue().entry;
                 oldest = oldest == null || order(next, oldest) < 0 ? next : oldest;
             }
         }

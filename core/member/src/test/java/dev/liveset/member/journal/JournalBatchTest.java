@@ -9,6 +9,10 @@ import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalLog.Positioned;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -159,5 +163,32 @@ class JournalBatchTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> JournalBatch.between(JournalCursor.parse(text), JournalCursor.atEndOf(host(), "other"), host()));
+    }
+
+    /** Returns the bytes that a follower at the end of a journal costs for one more start of a VM and its command. */
+    private static long costOfNewsAfter(int events) {
+        JournalLog log = new JournalLog();
+        List<JournalEvent.Type> types = List.of(JournalEvent.Type.VM_STARTED, JournalEvent.Type.COMMAND, JournalEvent.Type.VM_STOPPED);
+        IntConsumer record = at -> log.record(at % 3, JournalEntry.of(types.get(at % 3), 0, ""), 0);
+        IntStream.range(0, events).forEach(record);
+        log.onCaughtUp();
+        JournalCursor follower = JournalCursor.atEndOf(log, POOL);
+        IntStream.range(events, events + 2).forEach(record);
+
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+long before = threads.getCurrentThreadAllocatedBytes();
+        JournalBatch batch = JournalBatch.between(follower, JournalCursor.at(log.position(), log, POOL), log);
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertEquals(2, batch.events().size());
+        return bytes;
+    }
+
+    @Test
+    void shouldCostAFollowerNoMoreInALongJournalThanInAShortOne() {
+        var unused = costOfNewsAfter(9); // Loads the classes.
+        long usual = costOfNewsAfter(9);
+
+        assertTrue(costOfNewsAfter(9_999) < 2 * usual);
     }
 }
