@@ -13,10 +13,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
+import dev.liveset.member.Journal;
+import dev.liveset.member.PoolClient;
+import dev.liveset.member.PoolView;
+import java.util.UUID;
 
 /** What {@code why} and the alerts make of the journal. */
 @Tag("slow")
@@ -47,6 +55,40 @@ class JournalOutputTest {
         assertTrue(why("h1", null).text(true, false).contains("switch HA on"));
         assertTrue(why("h1", "h2").text(false, false).contains("switch HA off"));
         assertThrows(LivesetException.class, () -> why("h1", "dbb"));
+    }
+
+    /** Returns how many events a client fetches from h1 to explain a name. */
+    private long eventsFetchedFor(String name) throws Exception {
+        Member member = pool.member("h1");
+        PoolView view = pool.await(member.view());
+        BlockingQueue<Runnable> forPool = new LinkedBlockingQueue<>();
+        AtomicLong events = new AtomicLong();
+        try (PoolClient client = PoolClient.over(request -> {
+            String reply = CompletableFuture.supplyAsync(() -> pool.await(member.answer(request)), forPool::add).get();
+            events.addAndGet(reply.lines().filter(line -> line.startsWith("event\t")).count());
+            return reply;
+        })) {
+            CompletableFuture<WhyText> text = CompletableFuture.supplyAsync(() -> new WhyText(client, view, name));
+            var unused = text.whenComplete((any, failure) -> forPool.add(() -> {}));
+            while (!text.isDone()) {
+                forPool.take().run();
+            }
+            assertEquals(why("h1", name).json(), text.get().json());
+        }
+        return events.get();
+    }
+
+    @Test
+    void shouldFetchOnlyTheEventsThatItShows() throws Exception {
+        UUID db = pool.startVm("db", "h3");
+        pool.startVm("web", "h1");
+        pool.play("power-off h3").run(Duration.ofSeconds(30));
+        Journal journal = pool.member("h1").journal();
+
+        assertEquals(journal.history(db).size(), eventsFetchedFor("db"));
+        // The failure, the loss and the restart tell the outcome of the failover.
+        assertEquals(journal.history(pool.host("h3").id()).size() + 3, eventsFetchedFor("h3"));
+        assertEquals(journal.history().size(), eventsFetchedFor(null));
     }
 
     @Test
