@@ -9,6 +9,9 @@ import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import dev.liveset.HostSet;
 
 /**
  * Decides how far this host's readers may read its journal. An event waits, with those behind it, for two things:
@@ -23,13 +26,19 @@ import java.util.List;
  */
 final class EventGate {
     /** A fault can keep either from happening, and the events behind report that fault. */
-    static final long LONGEST_WAIT_MILLIS = 30_000;
+    static final long LONGEST_WAIT_NANOS = 30_000_000_000L;
 
     private enum Wait {
         NONE,
         FOR_POOL,
         FOR_MANIFESTS
     }
+
+    /** The log ended at this position within a second of this time. Positions follow the wall clock, which may be set. */
+    private record Arrival(long position, long nanos) {}
+
+    /** Those that are not overdue, oldest first. */
+    private final Deque<Arrival> arrivals = new ArrayDeque<>();
 
     private volatile long position;
     private volatile Wait wait = Wait.NONE;
@@ -49,18 +58,26 @@ final class EventGate {
      * @param picture null while this host is out of the pool; it need not have manifests
      * @param copiedStamp the newest of this host's entries that another host has
      */
-    synchronized boolean advance(JournalLog log, PoolPicture picture, long copiedStamp, long nowMillis) {
+    synchronized boolean advance(JournalLog log, PoolPicture picture, long copiedStamp, long nowNanos) {
         long before = position;
-        for (Positioned next : log.stored(position)) {
-            // The age is negative after the clock was set back.
-            boolean isOverdue = Math.abs(nowMillis - JournalLog.arrivalMillis(next.position())) >= LONGEST_WAIT_MILLIS;
-            wait = picture == null || isOverdue ? Wait.NONE : waitOf(next.entry(), log, picture, copiedStamp);
+        noteArrival(log.position(), nowNanos);
+        while (nowNanos - arrivals.element().nanos >= LONGEST_WAIT_NANOS) {
+            position = Math.max(position, arrivals.remove().position);
+        }
+        wait = Wait.NONE;
+        for (Positioned next = log.next(position); next != null; next = log.next(position)) {
+            wait = picture == null ? Wait.NONE : waitOf(next.entry(), log, picture, copiedStamp);
             if (wait != Wait.NONE) {
                 break;
             }
             position = next.position();
         }
         return position != before;
+    }
+
+    private void noteArrival(long end, long nowNanos) {
+        boolean isRecent = !arrivals.isEmpty() && nowNanos - arrivals.getLast().nanos < 1_000_000_000L;
+        arrivals.add(new Arrival(end, isRecent ? arrivals.removeLast().nanos : nowNanos));
     }
 
     /** Returns those of the events after a reader's position that have passed. */
@@ -79,7 +96,9 @@ final class EventGate {
         if (latest == null || !entry.get(Field.OWNER).isEmpty()) {
             return Wait.NONE;
         }
-        boolean isAlone = Long.bitCount(picture.status().liveset()) == 1;
+        // A pool that has lost its network must be able to say so.
+        long reachable = entry.type() == JournalEvent.Type.PROBLEM_RAISED ? picture.status().hbdomain() : -1L;
+        boolean isAlone = HostSet.without(picture.status().liveset() & reachable, picture.status().host()) == HostSet.EMPTY;
         if (entry.author() == picture.status().host() && entry.stamp() > copiedStamp && !isAlone) {
             return Wait.FOR_POOL;
         }

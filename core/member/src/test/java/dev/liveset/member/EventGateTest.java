@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EventGateTest {
     private static final int SELF = 0;
@@ -33,6 +35,7 @@ class EventGateTest {
     private final JournalLog log = new JournalLog();
     private final EventGate gate = new EventGate();
     private long now = 1_000_000;
+    private long nanos;
     private long liveset = 0b111;
     private long table = 1;
     private long copiedStamp;
@@ -56,7 +59,7 @@ class EventGateTest {
                         .table(new PoolTable(64, table, true, 0, List.of(), List.of()))
                         .build(),
                 List.of());
-        gate.advance(log, picture, copiedStamp, now);
+        gate.advance(log, picture, copiedStamp, nanos);
         List<JournalEvent> passed = StoredEvent.of(gate.passed(log.after(position, now), position));
         passed.forEach(event -> position = event.position());
         return passed.stream().map(JournalEvent::type).toList();
@@ -100,16 +103,18 @@ class EventGateTest {
         assertEquals(List.of(JournalEvent.Type.HOST_FAILED), read());
     }
 
-    @Test
-    void shouldNotHoldAnEventForGood() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, -3_600_000, 3_600_000})
+    void shouldHoldEachEventForThirtySecondsAtMostHoweverTheClockIsSet(long stepMillis) {
         ofVm(OTHER, JournalEvent.Type.VM_STARTED, 2);
-        now += EventGate.LONGEST_WAIT_MILLIS - 1;
         assertEquals(List.of(), read());
-        now++;
-        assertEquals(List.of(JournalEvent.Type.VM_STARTED), read());
-
+        now += stepMillis;
+        nanos += EventGate.LONGEST_WAIT_NANOS - 1;
         ofVm(OTHER, JournalEvent.Type.VM_STOPPED, 2);
-        now -= 3_600_000;
+        assertEquals(List.of(), read());
+        nanos++;
+        assertEquals(List.of(JournalEvent.Type.VM_STARTED), read());
+        nanos += EventGate.LONGEST_WAIT_NANOS;
         assertEquals(List.of(JournalEvent.Type.VM_STOPPED), read());
     }
 

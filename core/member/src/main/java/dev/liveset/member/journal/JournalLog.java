@@ -64,10 +64,6 @@ public final class JournalLog {
     /** Null after a change. */
     private List<Positioned> history;
 
-    /** Returns about when this host has learned of the entry at a position. */
-    public static long arrivalMillis(long position) {
-        return position / PER_MILLI;
-    }
 
     /** Adds an entry of this host. */
     public synchronized void record(int self, JournalEntry draft, long nowMillis) {
@@ -241,6 +237,12 @@ public final class JournalLog {
 
     public synchronized long position() {
         return byPosition.isEmpty() ? 0 : byPosition.lastKey();
+    }
+
+    /** Returns the entry after the position, or null. It may be a repetition. */
+    public synchronized Positioned next(long position) {
+        var next = byPosition.higherEntry(position);
+        return next == null ? null : next.getValue().event;
     }
 
     /** Returns everything after the position, with repetitions. */

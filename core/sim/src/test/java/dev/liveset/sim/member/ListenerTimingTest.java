@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import dev.liveset.member.Journal;
+import java.util.function.Predicate;
+import dev.liveset.member.Problem;
 
 /** An event is true when it arrives, and arrives once: the view agrees with it, and the pool takes the next command. */
 @Tag("slow")
@@ -179,5 +182,21 @@ class ListenerTimingTest extends ShippedPool {
 
         assertEquals(first, matching.get());
         assertTrue(pool.member("h3").journal().history().containsAll(first));
+    }
+
+    @Test
+    void shouldNotWaitForACopyOfTheAlertThatTheNetworkIsDown() {
+        begin(3).start();
+        pass(10);
+        Journal journal = pool.member(view().master().orElseThrow().name()).journal();
+        List<JournalEvent> heard = new ArrayList<>();
+        journal.addListener(heard::add);
+        Predicate<JournalEvent> isAlert = event -> event instanceof JournalEvent.ProblemEvent raised
+                && raised.problem().code() == Problem.Code.POOL_LOST_NETWORK;
+
+        pool.play("cut-all-links").runUntil(() -> journal.history().stream().anyMatch(isAlert));
+        pass(1);
+
+        assertTrue(heard.stream().anyMatch(isAlert), heard::toString);
     }
 }
