@@ -2,8 +2,10 @@ package dev.liveset.member;
 
 import dev.liveset.member.journal.JournalBatch;
 import dev.liveset.member.journal.JournalCursor;
+import dev.liveset.member.journal.JournalEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** Feeds the listener of {@link Journal#follow}. One task runs at a time, and each schedules the next. */
 final class CursorFollower implements Journal.Subscription {
@@ -14,6 +16,7 @@ final class CursorFollower implements Journal.Subscription {
     private final Background background;
     private final Journal.BatchListener listener;
     private final Retries retries;
+    private final Predicate<JournalEntry> isNews;
     private volatile boolean isClosed;
 
     CursorFollower(JournalSource source, Journal.BatchListener listener) {
@@ -21,6 +24,7 @@ final class CursorFollower implements Journal.Subscription {
         this.listener = listener;
         background = source.background();
         retries = new Retries(background);
+        isNews = source.newsFilter();
     }
 
     void begin(JournalCursor cursor) {
@@ -39,6 +43,11 @@ final class CursorFollower implements Journal.Subscription {
     private void read(JournalCursor cursor) {
         var unused = CompletableFuture.completedFuture(cursor)
                 .thenCompose(from -> source.since(from, retries.problem().isEmpty()))
+                .thenApply(batch -> new JournalBatch(
+                        batch.events().stream()
+                                .filter(one -> isNews.test(one.entry()))
+                                .toList(),
+                        batch.next()))
                 .whenComplete((batch, failure) -> {
                     if (failure != null) {
                         retries.onFailure("The journal cannot be read", failure);

@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.HostId;
+import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
@@ -8,10 +9,9 @@ import dev.liveset.member.journal.JournalLog;
 import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.recovery.VmRecord;
-import java.util.List;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import dev.liveset.HostSet;
+import java.util.List;
 
 /**
  * Decides how far this host's readers may read its journal. An event waits, with those behind it, for two things:
@@ -97,8 +97,12 @@ final class EventGate {
             return Wait.NONE;
         }
         // A pool that has lost its network must be able to say so.
-        long reachable = entry.type() == JournalEvent.Type.PROBLEM_RAISED ? picture.status().hbdomain() : -1L;
-        boolean isAlone = HostSet.without(picture.status().liveset() & reachable, picture.status().host()) == HostSet.EMPTY;
+        long reachable = entry.type() == JournalEvent.Type.PROBLEM_RAISED
+                ? picture.status().hbdomain()
+                : -1L;
+        boolean isAlone = HostSet.without(
+                        picture.status().liveset() & reachable, picture.status().host())
+                == HostSet.EMPTY;
         if (entry.author() == picture.status().host() && entry.stamp() > copiedStamp && !isAlone) {
             return Wait.FOR_POOL;
         }

@@ -3,6 +3,7 @@ package dev.liveset.member;
 import dev.liveset.LivesetException;
 import dev.liveset.member.journal.JournalBatch;
 import dev.liveset.member.journal.JournalCursor;
+import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalLog.Positioned;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A journal by its entries, which come from a member's own store or from a client's host. */
 abstract class JournalSource extends Journal {
@@ -56,6 +58,9 @@ abstract class JournalSource extends Journal {
     abstract void onEvents(Runnable watcher, BooleanSupplier isWanted);
 
     abstract Background background();
+
+    /** Returns what a new follower passes each entry through, to leave out the repetitions that only it can know. */
+    abstract Predicate<JournalEntry> newsFilter();
 
     /**
      * Passes the events after the position to the listener, on the executor and one at a time, while it is wanted.

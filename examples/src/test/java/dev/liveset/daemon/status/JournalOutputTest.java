@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.member.Journal;
 import dev.liveset.member.Member;
+import dev.liveset.member.PoolClient;
+import dev.liveset.member.PoolView;
 import dev.liveset.sim.TestPool;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,18 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
-import dev.liveset.member.Journal;
-import dev.liveset.member.PoolClient;
-import dev.liveset.member.PoolView;
-import java.util.UUID;
 
 /** What {@code why} and the alerts make of the journal. */
 @Tag("slow")
@@ -64,8 +64,10 @@ class JournalOutputTest {
         BlockingQueue<Runnable> forPool = new LinkedBlockingQueue<>();
         AtomicLong events = new AtomicLong();
         try (PoolClient client = PoolClient.over(request -> {
-            String reply = CompletableFuture.supplyAsync(() -> pool.await(member.answer(request)), forPool::add).get();
-            events.addAndGet(reply.lines().filter(line -> line.startsWith("event\t")).count());
+            String reply = CompletableFuture.supplyAsync(() -> pool.await(member.answer(request)), forPool::add)
+                    .get();
+            events.addAndGet(
+                    reply.lines().filter(line -> line.startsWith("event\t")).count());
             return reply;
         })) {
             CompletableFuture<WhyText> text = CompletableFuture.supplyAsync(() -> new WhyText(client, view, name));

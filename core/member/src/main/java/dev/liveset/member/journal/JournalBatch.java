@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -87,10 +87,12 @@ public record JournalBatch(List<Positioned> events, JournalCursor next) {
     }
 
     /** Returns the reader's entries that tell whether these about one topic are news. Only a unique event needs them all. */
-    private static List<JournalEntry> decisive(List<JournalEntry> fresh, Predicate<JournalEntry> isHad, JournalLog log) {
+    private static List<JournalEntry> decisive(
+            List<JournalEntry> fresh, Predicate<JournalEntry> isHad, JournalLog log) {
         JournalEntry first = fresh.get(0);
         List<JournalEntry> last = log.about(first.topic(), isHad, had -> ORDER.compare(had, first) < 0);
-        return Stream.concat(fresh.stream(), last.stream()).allMatch(entry -> entry.uniqueEvent().isEmpty())
+        return Stream.concat(fresh.stream(), last.stream())
+                        .allMatch(entry -> entry.uniqueEvent().isEmpty())
                 ? last
                 : log.about(first.topic(), isHad, any -> false);
     }

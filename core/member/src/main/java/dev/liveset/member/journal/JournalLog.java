@@ -10,13 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.NavigableSet;
-import java.util.stream.Stream;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One host's copy of the journal. It keeps the newest entry of each topic however old that is, so that any host can
@@ -63,7 +63,6 @@ public final class JournalLog {
     private int trimSize = CAPACITY + SLACK;
     /** Null after a change. */
     private List<Positioned> history;
-
 
     /** Adds an entry of this host. */
     public synchronized void record(int self, JournalEntry draft, long nowMillis) {
@@ -169,7 +168,9 @@ public final class JournalLog {
         if (entry.author() != JournalEntry.LOCAL) {
             byAuthor.computeIfAbsent(entry.author(), any -> new TreeMap<>()).put(entry.stamp(), event);
             if (!topic.isEmpty()) {
-                allOfTopic.computeIfAbsent(topic, any -> new TreeSet<>(JournalLog::order)).add(entry);
+                allOfTopic
+                        .computeIfAbsent(topic, any -> new TreeSet<>(JournalLog::order))
+                        .add(entry);
             }
             skipped.remove(entry.author(), entry.stamp());
             Long awaited = skipped.get(entry.author());
@@ -221,7 +222,8 @@ public final class JournalLog {
         byTopic.remove(event.entry.topic(), event.entry);
         if (event.entry.author() != JournalEntry.LOCAL) {
             byAuthor.get(event.entry.author()).remove(event.entry.stamp());
-            allOfTopic.computeIfPresent(event.entry.topic(), (topic, all) -> all.remove(event.entry) && all.isEmpty() ? null : all);
+            allOfTopic.computeIfPresent(
+                    event.entry.topic(), (topic, all) -> all.remove(event.entry) && all.isEmpty() ? null : all);
         }
         noteDropped(event.position());
     }
@@ -257,7 +259,8 @@ public final class JournalLog {
         List<Positioned> found = new ArrayList<>();
         byAuthor.forEach((author, entries) -> {
             int most = found.size() + mostOfAuthor;
-            for (Positioned event : entries.tailMap(after.applyAsLong(author), false).values()) {
+            for (Positioned event :
+                    entries.tailMap(after.applyAsLong(author), false).values()) {
                 if (found.size() == most || !isWanted.test(event.entry)) {
                     break;
                 }
@@ -268,9 +271,11 @@ public final class JournalLog {
     }
 
     /** Returns the wanted entries about a topic, newest first, and stops after one that is enough. */
-    synchronized List<JournalEntry> about(String topic, Predicate<JournalEntry> isWanted, Predicate<JournalEntry> isEnough) {
+    synchronized List<JournalEntry> about(
+            String topic, Predicate<JournalEntry> isWanted, Predicate<JournalEntry> isEnough) {
         List<JournalEntry> found = new ArrayList<>();
-        for (JournalEntry entry : allOfTopic.getOrDefault(topic, Collections.emptyNavigableSet()).descendingSet()) {
+        for (JournalEntry entry :
+                allOfTopic.getOrDefault(topic, Collections.emptyNavigableSet()).descendingSet()) {
             if (isWanted.test(entry)) {
                 found.add(entry);
                 if (isEnough.test(entry)) {

@@ -4,18 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.liveset.HostSet;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalLog.Positioned;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntConsumer;
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JournalBatchTest {
@@ -168,7 +168,8 @@ class JournalBatchTest {
     /** Returns the bytes that a follower at the end of a journal costs for one more start of a VM and its command. */
     private static long costOfNewsAfter(int events) {
         JournalLog log = new JournalLog();
-        List<JournalEvent.Type> types = List.of(JournalEvent.Type.VM_STARTED, JournalEvent.Type.COMMAND, JournalEvent.Type.VM_STOPPED);
+        List<JournalEvent.Type> types =
+                List.of(JournalEvent.Type.VM_STARTED, JournalEvent.Type.COMMAND, JournalEvent.Type.VM_STOPPED);
         IntConsumer record = at -> log.record(at % 3, JournalEntry.of(types.get(at % 3), 0, ""), 0);
         IntStream.range(0, events).forEach(record);
         log.onCaughtUp();
@@ -176,7 +177,7 @@ class JournalBatchTest {
         IntStream.range(events, events + 2).forEach(record);
 
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-long before = threads.getCurrentThreadAllocatedBytes();
+        long before = threads.getCurrentThreadAllocatedBytes();
         JournalBatch batch = JournalBatch.between(follower, JournalCursor.at(log.position(), log, POOL), log);
         long bytes = threads.getCurrentThreadAllocatedBytes() - before;
 
@@ -190,5 +191,37 @@ long before = threads.getCurrentThreadAllocatedBytes();
         long usual = costOfNewsAfter(9);
 
         assertTrue(costOfNewsAfter(9_999) < 2 * usual);
+    }
+
+    private static List<Long> newsAmong(JournalEntry... entries) {
+        return Stream.of(entries)
+                .filter(new RecentChanges())
+                .map(JournalEntry::stamp)
+                .toList();
+    }
+
+    @Test
+    void shouldLetAReaderLeaveOutWhatItHasHadFromHostsThatHaveAllDied() {
+        JournalEntry lost = ofVm(0, 1, 0, JournalEvent.Type.VM_LOST, "first");
+        JournalEntry restarted = ofVm(0, 3, 1, JournalEvent.Type.VM_RESTARTED, "second");
+        JournalEntry restartedAgain = ofVm(1, 5, 4, JournalEvent.Type.VM_RESTARTED, "second");
+
+        assertEquals(
+                List.of(1L, 3L, 6L),
+                newsAmong(
+                        lost,
+                        restarted,
+                        ofVm(1, 4, 0, JournalEvent.Type.VM_LOST, "first"),
+                        restartedAgain,
+                        ofVm(1, 6, 5, JournalEvent.Type.VM_LOST, "second")));
+        assertEquals(
+                List.of(3L, GAP, 5L),
+                newsAmong(restarted, JournalEntry.of(JournalEvent.Type.GAP, 0, ""), restartedAgain));
+        assertEquals(
+                List.of(3L, 2L, 4L),
+                newsAmong(
+                        restarted,
+                        ofVm(2, 2, 0, JournalEvent.Type.VM_DOWN, "second"),
+                        ofVm(0, 4, 3, JournalEvent.Type.VM_DOWN, "second")));
     }
 }

@@ -3,10 +3,12 @@ package dev.liveset.sim.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
+import dev.liveset.member.Problem;
 import dev.liveset.runtime.VmOrder;
 import dev.liveset.sim.TestHost;
 import java.time.Duration;
@@ -19,15 +21,13 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.liveset.member.Journal;
-import java.util.function.Predicate;
-import dev.liveset.member.Problem;
 
 /** An event is true when it arrives, and arrives once: the view agrees with it, and the pool takes the next command. */
 @Tag("slow")
