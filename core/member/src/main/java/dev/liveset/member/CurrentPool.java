@@ -15,18 +15,22 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import dev.liveset.member.support.SharedCalls;
 
 /** The pool as a member knows it now, whichever agent is running. {@link Member} documents the methods that it shares. */
 final class CurrentPool {
+/** The view of a large pool takes megabytes. */
+private static final int MOST_VIEWS_AT_ONCE = 4;
+
     private final MemberSettings settings;
     private final Supervisor supervisor;
-    private final Views views;
+    private final SharedCalls<SeenPool> views;
     private final Tasks tasks;
 
     CurrentPool(MemberSettings settings, Supervisor supervisor, Views views, Tasks tasks) {
         this.settings = settings;
         this.supervisor = supervisor;
-        this.views = views;
+        this.views = new SharedCalls<>(tasks, MOST_VIEWS_AT_ONCE, views::take);
         this.tasks = tasks;
     }
 
@@ -41,7 +45,7 @@ final class CurrentPool {
     }
 
     CompletableFuture<SeenPool> view() {
-        return tasks.publish(views.take());
+        return tasks.publish(views.call());
     }
 
     Optional<PoolStatus> status() {

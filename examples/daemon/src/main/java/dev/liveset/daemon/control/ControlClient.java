@@ -71,7 +71,7 @@ public final class ControlClient {
     }
 
     /** Parses what a host has sent. */
-    public static Reply reply(String text) throws IOException {
+    private static Reply reply(String text) throws IOException {
         int end = text.indexOf('\n');
         if (end < 1 || !text.substring(0, end).matches("\\d")) {
             throw new IOException("it closed the connection without a reply");

@@ -13,6 +13,9 @@ import java.util.Map;
  * @param status how a command has ended; a client sees it only in JSON
  */
 public record Reply(int code, String text, CommandResult.Status status) {
+/** The code of a reply whose text begins with the real one. */
+private static final int FRAMED = -1;
+
     public Reply(int code, String text) {
         this(code, text, code == 0 ? CommandResult.Status.DONE : CommandResult.Status.REFUSED);
     }
@@ -26,6 +29,16 @@ public record Reply(int code, String text, CommandResult.Status status) {
 
     public static Reply done(String text) {
         return new Reply(0, text);
+    }
+
+    /** Wraps the library's reply to a client without a copy, because hundreds of clients may share one view. */
+    public static Reply framed(String reply) {
+        return new Reply(FRAMED, reply);
+    }
+
+    /** Returns what is sent on the socket. */
+    String wire() {
+        return code == FRAMED ? text : code + "\n" + text;
     }
 
     public static Reply refused(String text) {

@@ -1,0 +1,51 @@
+package dev.liveset.sim.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.member.Member;
+import dev.liveset.member.PoolView;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** However many callers want a view at once, a host takes only a few. */
+class ManyViewsTest extends ShippedPool {
+    private <T> Set<T> distinctResults(Supplier<CompletableFuture<T>> call) {
+        List<CompletableFuture<T>> calls = Stream.generate(call).limit(200).toList();
+        calls.get(0).cancel(false);
+        calls.get(100).cancel(false);
+        pass(1);
+        Set<T> results = Collections.newSetFromMap(new IdentityHashMap<>());
+        calls.stream().filter(one -> !one.isCancelled()).forEach(one -> results.add(one.getNow(null)));
+        return results;
+    }
+
+    @Test
+    void shouldEncodeOneViewForAllClients() {
+        begin(3);
+        Member member = pool.member("h2");
+        for (int round = 0; round < 2; round++) {
+            Set<String> replies = distinctResults(() -> member.answer("view"));
+
+            assertEquals(1, replies.size());
+            assertTrue(replies.iterator().next().startsWith("0\npool\t"));
+        }
+    }
+
+    @Test
+    void shouldShareViewsAmongTheCallersOfAMember() {
+        begin(3);
+        for (int round = 0; round < 5; round++) {
+            Set<PoolView> views = distinctResults(pool.member("h2")::view);
+
+            assertEquals(4, views.size());
+            assertTrue(views.stream().noneMatch(PoolView::isStale));
+        }
+    }
+}
