@@ -9,18 +9,18 @@ import dev.liveset.answers.Refusal;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.MemberSettings;
+import dev.liveset.member.support.SharedCalls;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.runtime.LivesetHost;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import dev.liveset.member.support.SharedCalls;
 
 /** The pool as a member knows it now, whichever agent is running. {@link Member} documents the methods that it shares. */
 final class CurrentPool {
-/** The view of a large pool takes megabytes. */
-private static final int MOST_VIEWS_AT_ONCE = 4;
+    /** The view of a large pool takes megabytes. */
+    private static final int MOST_VIEWS_AT_ONCE = 4;
 
     private final MemberSettings settings;
     private final Supervisor supervisor;

@@ -29,11 +29,6 @@ public record JournalCursor(String generation, Map<Integer, Long> stamps) {
         return pool.generation().value().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the cursor of a reader that has had all of this log. */
-    public static JournalCursor atEndOf(JournalLog log, String generation) {
-        return at(Long.MAX_VALUE, log, generation);
-    }
-
     /** Returns the cursor of a reader that has had this log up to a position. */
     public static JournalCursor at(long position, JournalLog log, String generation) {
         Map<Integer, Long> newest = new TreeMap<>();

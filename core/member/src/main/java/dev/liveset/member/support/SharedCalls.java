@@ -34,7 +34,9 @@ public final class SharedCalls<T> {
     }
 
     private CompletableFuture<T> run() {
-        return CompletableFuture.completedFuture(work).thenCompose(Supplier::get).whenComplete((result, failure) -> onEnd());
+        return CompletableFuture.completedFuture(work)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> onEnd());
     }
 
     private synchronized void onEnd() {

@@ -83,7 +83,10 @@ class SocketServerTest {
         InputStream first = beginView();
         InputStream second = beginView();
 
-        assertEquals(Reason.BUSY, assertThrows(LivesetException.class, () -> Replies.parse(ask("view"))).reason());
+        assertEquals(
+                Reason.BUSY,
+                assertThrows(LivesetException.class, () -> Replies.parse(ask("view")))
+                        .reason());
         assertEquals("small\n", ask("other"));
         assertEquals(length, rest(second));
 

@@ -40,7 +40,7 @@ class JournalBatchTest {
 
     /** Returns the stamps of the next batch. The reader keeps nothing but the cursor's text, as after a restart. */
     private List<Long> read(JournalLog host) {
-        JournalBatch batch = JournalBatch.between(cursor, JournalCursor.atEndOf(host, POOL), host);
+        JournalBatch batch = JournalBatch.between(cursor, JournalCursor.at(Long.MAX_VALUE, host, POOL), host);
         cursor = JournalCursor.parse(batch.next().text());
         return stamps(batch.events());
     }
@@ -140,7 +140,7 @@ class JournalBatchTest {
 
         List<Long> copy = new ArrayList<>();
         int pages = 0;
-        for (; cursor.lacksPartOf(JournalCursor.atEndOf(hosts.get(0), POOL)); pages++) {
+        for (; cursor.lacksPartOf(JournalCursor.at(Long.MAX_VALUE, hosts.get(0), POOL)); pages++) {
             copy.addAll(read(hosts.get(pages % 2)));
         }
 
@@ -162,7 +162,8 @@ class JournalBatchTest {
         }
         assertThrows(
                 IllegalArgumentException.class,
-                () -> JournalBatch.between(JournalCursor.parse(text), JournalCursor.atEndOf(host(), "other"), host()));
+                () -> JournalBatch.between(
+                        JournalCursor.parse(text), JournalCursor.at(Long.MAX_VALUE, host(), "other"), host()));
     }
 
     /** Returns the bytes that a follower at the end of a journal costs for one more start of a VM and its command. */
@@ -173,7 +174,7 @@ class JournalBatchTest {
         IntConsumer record = at -> log.record(at % 3, JournalEntry.of(types.get(at % 3), 0, ""), 0);
         IntStream.range(0, events).forEach(record);
         log.onCaughtUp();
-        JournalCursor follower = JournalCursor.atEndOf(log, POOL);
+        JournalCursor follower = JournalCursor.at(Long.MAX_VALUE, log, POOL);
         IntStream.range(events, events + 2).forEach(record);
 
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

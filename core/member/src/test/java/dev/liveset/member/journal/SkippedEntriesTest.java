@@ -44,7 +44,7 @@ class SkippedEntriesTest {
     /** A reader follows the author all the while. */
     private void exchange(int rounds, double loss) {
         for (int round = 0; round < rounds; round++, nanos += ROUND_NANOS) {
-            JournalBatch batch = JournalBatch.between(cursor, JournalCursor.atEndOf(author, POOL), author);
+            JournalBatch batch = JournalBatch.between(cursor, JournalCursor.at(Long.MAX_VALUE, author, POOL), author);
             followed.addAll(entries(batch.events()));
             cursor = batch.next();
             hosts.get(0).talkTo(0b10, nanos);

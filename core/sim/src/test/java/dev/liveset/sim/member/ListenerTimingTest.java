@@ -9,6 +9,7 @@ import dev.liveset.member.JournalListener;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.member.VmView;
 import dev.liveset.runtime.VmOrder;
 import dev.liveset.sim.TestHost;
 import java.time.Duration;
@@ -73,6 +74,44 @@ class ListenerTimingTest extends ShippedPool {
         }
 
         assertEquals(Map.of("VM_MIGRATED RUNNING", 18, "VM_STARTED RUNNING", 18, "VM_STOPPED STOPPED", 18), seen);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0 h1", "900 h2", "900 h3"})
+    void shouldShowTheEndOfAGuestThatNobodyHasOrdered(String latency) {
+        begin(3);
+        start("db", 4, "h2");
+        pass(5);
+        look(
+                (event, view) -> view.vm(vms.get("db")).orElseThrow().state() == VmView.State.RUNNING,
+                List.of(JournalEvent.Type.VM_STOPPED));
+
+        pool.play("let-vm-halt 1").play("storage-latency " + latency);
+        pass(20);
+        pool.play("halt-vm 1");
+        pass(40);
+
+        assertEquals(Map.of("VM_STOPPED false", 6), seen);
+    }
+
+    @Test
+    void shouldGiveANewReaderTheEventsThatItsFirstViewDoesNotShow() {
+        begin(3);
+        start("db", 4, "h2");
+        pass(5);
+        pool.play("storage-latency 900 h3");
+        Journal journal = pool.member("h3").journal();
+        Predicate<JournalEvent> isMove = event -> event.type() == JournalEvent.Type.VM_MIGRATED;
+        done(operations().migrate(vms.get("db"), id("h1")).written());
+        pool.runUntil(() -> journal.history().stream().anyMatch(isMove));
+        assertTrue(journal.after(0).stream().noneMatch(isMove), "the event waits for the view");
+
+        List<JournalEvent> heard = new ArrayList<>();
+        journal.addListener(heard::add);
+        journal.follow(journal.cursor(), (events, cursor) -> heard.addAll(events));
+        pass(20);
+
+        assertEquals(2, heard.stream().filter(isMove).count());
     }
 
     @Test

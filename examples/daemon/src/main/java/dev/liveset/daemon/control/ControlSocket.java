@@ -22,7 +22,9 @@ public final class ControlSocket implements AutoCloseable {
      * @param host handles the requests; called concurrently from the socket's threads
      */
     public static ControlSocket open(Path directory, Function<List<String>, Reply> host) {
-        return new ControlSocket(SocketServer.open(directory, request -> host.apply(List.of(request.split("\t", -1))).wire()));
+        return new ControlSocket(SocketServer.open(
+                directory,
+                request -> host.apply(List.of(request.split("\t", -1))).wire()));
     }
 
     @Override

@@ -13,8 +13,8 @@ import java.util.Map;
  * @param status how a command has ended; a client sees it only in JSON
  */
 public record Reply(int code, String text, CommandResult.Status status) {
-/** The code of a reply whose text begins with the real one. */
-private static final int FRAMED = -1;
+    /** The code of a reply whose text begins with the real one. */
+    private static final int FRAMED = -1;
 
     public Reply(int code, String text) {
         this(code, text, code == 0 ? CommandResult.Status.DONE : CommandResult.Status.REFUSED);
