@@ -33,7 +33,6 @@ class Utf8FileTest {
     @CsvSource({
         "windows-1251,Офис,2",
         "windows-1252,Büro,2",
-        "UTF-16,Office,1",
         "UTF-16LE,Office,2",
         "UTF-16BE,Office,1"
     })
@@ -42,6 +41,12 @@ class Utf8FileTest {
         String message =
                 assertThrows(LivesetException.class, () -> Utf8File.text(file)).getMessage();
         assertTrue(message.contains("line " + line + ": this is not UTF-8 text"), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16LE", "UTF-16BE"})
+    void shouldFollowTheMarkOfUtf16(String charset) throws IOException {
+        assertEquals(List.of("Büro €", "Офис"), Utf8File.lines(file("\uFEFFBüro €\r\nОфис\r\n", charset)));
     }
 
     @Test

@@ -41,7 +41,9 @@ record Settings(
 
     static Settings read(Path file) throws IOException {
         Properties lines = new Properties();
-        lines.load(new StringReader(Files.readString(file).replace("\uFEFF", "")));
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        require(!text.contains("\uFFFD") && !text.contains("\0"), file + " is not UTF-8 text. Save it as UTF-8.");
+        lines.load(new StringReader(text.replace("\uFEFF", "")));
         UnaryOperator<String> value = key -> lines.getProperty(key, "").strip();
         Map<String, InetSocketAddress> hosts = new TreeMap<>();
         Set<String> removed = new TreeSet<>();

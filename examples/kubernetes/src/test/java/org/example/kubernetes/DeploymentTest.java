@@ -29,6 +29,19 @@ class DeploymentTest {
     }
 
     @Test
+    void shouldReadTheSettingsHoweverTheyWereSavedOrNameTheEncoding() throws IOException {
+        String sample = Files.readString(Path.of("deploy/agent.properties"));
+        Path file = Files.writeString(directory.resolve("saved"), "\uFEFF" + sample.replace("\n", "\r\n"));
+        assertEquals(sampleWith("").node(), Settings.read(file).node());
+
+        for (String charset : List.of("UTF-16", "UTF-16LE", "windows-1252")) {
+            Files.write(file, (sample + "node = Büro").getBytes(charset));
+            String message = assertThrows(IllegalArgumentException.class, () -> Settings.read(file)).getMessage();
+            assertTrue(message.contains("not UTF-8"), message);
+        }
+    }
+
+    @Test
     void shouldAcceptAddressesThatDoNotResolve() throws IOException {
         // No name server is asked for these.
         Settings settings = sampleWith("host.alpha = [::x]:21694\nhost.beta = [::y]:21694");

@@ -100,7 +100,7 @@ class OrdinaryFilesTest {
         }) {
             assertEquals(expected, answer("same.csv", same), same);
         }
-        for (String charset : new String[] {"UTF-16", "windows-1252"}) {
+        for (String charset : new String[] {"UTF-16LE", "windows-1252"}) {
             Path other = Files.write(Path.of(file("other.csv", "")), POOL.getBytes(Charset.forName(charset)));
             refuses("not UTF-8 text", "whatif", other.toString());
         }
@@ -139,7 +139,7 @@ class OrdinaryFilesTest {
         tolerates(0, "host,h1,8192\nhost,h2,8192,Enabled=0\nvm,a,4096,h1\n");
         String file = file("pool.csv", "host,h1,8192\nhost,h2,8192,disabled=1\nvm,a,4096,h1\n");
         refuses(
-                "pool.csv, line 2, column 14: expected a known setting, but found 'disabled'; write enabled=false",
+                "pool.csv, line 2, column 4: expected a known setting, but found 'disabled'; write enabled=false",
                 "whatif",
                 file);
     }

@@ -2,6 +2,7 @@ package dev.liveset.daemon.page;
 
 import dev.liveset.LivesetException;
 import dev.liveset.runtime.files.PrivateFiles;
+import dev.liveset.text.Utf8File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class PageToken {
                     LivesetException.Code.INVALID_CONFIG,
                     "Other users can read the page's token in " + file + ". Delete the file to get a new token.");
         }
-        String text = Files.readString(file).strip();
+        String text = Utf8File.text(file).strip();
         if (text.length() < SHORTEST) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,

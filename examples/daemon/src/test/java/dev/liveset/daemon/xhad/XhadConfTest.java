@@ -91,7 +91,7 @@ class XhadConfTest {
         Path file = directory.resolve("xhad.conf");
         Files.writeString(file, "\uFEFF" + text);
         assertEquals(2, XhadConf.read(file, Mode.STRICT).pool().hostCount());
-        for (String charset : new String[] {"windows-1252", "UTF-16"}) {
+        for (String charset : new String[] {"windows-1252", "UTF-16LE"}) {
             Files.write(file, text.getBytes(Charset.forName(charset)));
             String message = assertThrows(LivesetException.class, () -> XhadConf.read(file, Mode.STRICT))
                     .getMessage();

@@ -1,6 +1,7 @@
 package dev.liveset.tools.whatif;
 
 import de.siegmar.fastcsv.reader.CloseableIterator;
+import de.siegmar.fastcsv.reader.CommentStrategy;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -8,24 +9,17 @@ import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.liveset.LivesetException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits CSV text into rows and cells, and detects the separator. */
+/** Splits CSV text into rows and cells. */
 final class CsvText {
-    private static final String SEPARATORS = ",;\t|";
+    private static final Pattern ENTRY = Pattern.compile("(?im)^ *\"? *(?:host|vm|group) *\"? *([,;\t|])");
 
-    /** This many lines are looked at to find out how the cells are separated. */
-    private static final int TOLD = 1_000;
-
-    /** The column names must be within this many lines. */
-    private static final int HEADED = 20;
-
-    private static final Pattern SAID = Pattern.compile("^\"?sep=([^\"])\"?\\s*$", Pattern.CASE_INSENSITIVE);
-    private static final Pattern ENTRY =
-            Pattern.compile("^\\s*\"?\\s*(?:host|vm|group)\\s*\"?\\s*([,;\t|])", Pattern.CASE_INSENSITIVE);
+    /** Where the separator stands: in a spreadsheet's hint, in the first entry, or else between the first two cells. */
+    private static final List<Pattern> SEPARATOR =
+            List.of(Pattern.compile("(?i)^\"?sep=([^\"\r\n])"), ENTRY, Pattern.compile("([,;\t|])"));
 
     private final String file;
     private final String text;
@@ -34,36 +28,7 @@ final class CsvText {
     CsvText(String file, String text) {
         this.file = file;
         this.text = text;
-        this.separator = separator(text);
-    }
-
-    private static char separator(String text) {
-        int[] seen = new int[SEPARATORS.length()];
-        Matcher said = SAID.matcher(text.lines().findFirst().orElse(""));
-        if (said.matches()) {
-            return said.group(1).charAt(0);
-        }
-        text.lines().limit(TOLD).forEach(line -> {
-            Matcher entry = ENTRY.matcher(line);
-            if (entry.find()) {
-                seen[SEPARATORS.indexOf(entry.group(1))]++;
-            }
-        });
-        if (Arrays.stream(seen).sum() == 0) {
-            // No entry of ours: then what the names of the columns stand between.
-            text.lines().limit(HEADED).forEach(line -> {
-                for (int i = 0; i < seen.length; i++) {
-                    char one = SEPARATORS.charAt(i);
-                    seen[i] = Math.max(
-                            seen[i], (int) line.chars().filter(c -> c == one).count());
-                }
-            });
-        }
-        int most = 0;
-        for (int i = 1; i < seen.length; i++) {
-            most = seen[i] > seen[most] ? i : most;
-        }
-        return SEPARATORS.charAt(most);
+        this.separator = SEPARATOR.stream().flatMap(place -> place.matcher(text).results()).map(found -> found.group(1).charAt(0)).findFirst().orElse(',');
     }
 
     /** Whether a line begins like an entry, whatever separates its cells. */
@@ -77,9 +42,9 @@ final class CsvText {
 
     /** Passes on every row that is neither empty nor a comment. */
     void rows(Consumer<CsvRow> each) {
-        records(masked(), row -> {
+        records(CommentStrategy.SKIP, row -> {
+            row.refuseLineBreaks();
             if (!row.isComment()) {
-                row.refuseLineBreaks();
                 each.accept(row);
             }
         });
@@ -87,17 +52,17 @@ final class CsvText {
 
     /** Passes on every row that is not empty. */
     void records(Consumer<CsvRow> each) {
-        records(text, each);
+        records(CommentStrategy.NONE, each);
     }
 
-    private void records(String source, Consumer<CsvRow> each) {
+    private void records(CommentStrategy comments, Consumer<CsvRow> each) {
         int line = 1;
         try (CsvReader<CsvRecord> reader = CsvReader.builder()
-                        .fieldSeparator(separator)
+                        .fieldSeparator(separator).commentStrategy(comments)
                         .trimWhitespacesAroundQuotes(true)
                         .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                         .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
-                        .ofCsvRecord(source);
+                        .ofCsvRecord(text);
                 CloseableIterator<CsvRecord> records = reader.iterator()) {
             while (records.hasNext()) {
                 CsvRecord csv = records.next();
@@ -115,32 +80,8 @@ final class CsvText {
         }
     }
 
-    /** A quotation mark in a comment opens no cell. */
-    private String masked() {
-        return text.indexOf('#') < 0
-                ? text
-                : Pattern.compile("^[ \t]*#.*$", Pattern.MULTILINE)
-                        .matcher(text)
-                        .replaceAll("#");
-    }
-
     /** Returns an error for a cell, counted from 0. */
     LivesetException mistake(int line, int cell, String expected) {
-        return InputError.at(file, line, column(line, cell), expected);
-    }
-
-    /** Where the cell begins in its line; quotation marks and what they hold count. */
-    private int column(int line, int cell) {
-        String raw = text.lines().skip(line - 1L).findFirst().orElse("");
-        int seen = 0;
-        boolean quoted = false;
-        for (int i = 0; i < raw.length(); i++) {
-            if (seen == cell) {
-                return i + 1;
-            }
-            quoted ^= raw.charAt(i) == '"';
-            seen += !quoted && raw.charAt(i) == separator ? 1 : 0;
-        }
-        return raw.length() + (seen < cell ? 2 : 1);
+        return InputError.at(file, line, cell + 1, expected);
     }
 }

@@ -1,63 +1,54 @@
 package dev.liveset.daemon.xhad.poolhost;
 
+import java.io.StringWriter;
+import javax.xml.stream.XMLOutputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamWriter;
+
 /** Writes XML with one element per line, so that both people and scripts can read it. */
 final class XmlText {
-    private static final String INDENT = "  ";
-
-    private final StringBuilder text = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+    private final StringWriter text = new StringWriter();
+    private final XMLStreamWriter writer;
     private int depth;
 
-    /** Begins an element. */
-    void open(String nameAndAttributes) {
-        indent().append('<').append(nameAndAttributes).append(">\n");
-        depth++;
+    XmlText(String root, String version) throws XMLStreamException {
+        writer = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
+        writer.writeStartDocument("UTF-8", "1.0");
+        open(root);
+        writer.writeAttribute("version", version);
     }
 
-    void close(String name) {
-        depth--;
-        indent().append("</").append(name).append(">\n");
+    void open(String name) throws XMLStreamException {
+        newLine(depth++);
+        writer.writeStartElement(name);
     }
 
-    void element(String name, boolean value) {
-        element(name, value ? "TRUE" : "FALSE");
+    void close() throws XMLStreamException {
+        newLine(--depth);
+        writer.writeEndElement();
     }
 
-    void element(String name, long value) {
-        element(name, Long.toString(value));
-    }
-
-    void element(String name, String value) {
-        indent().append('<').append(name).append('>');
-        escape(value);
-        text.append("</").append(name).append(">\n");
+    void element(String name, Object value) throws XMLStreamException {
+        newLine(depth);
+        writer.writeStartElement(name);
+        writer.writeCharacters(value instanceof Boolean flag ? flag ? "TRUE" : "FALSE" : value.toString().replaceAll("\\p{Cntrl}", " "));
+        writer.writeEndElement();
     }
 
     /** A line of text in an element, indented as xhad's tool does it. */
-    void line(String value) {
-        text.append(INDENT);
-        indent();
-        escape(value);
-        text.append('\n');
+    void line(String value) throws XMLStreamException {
+        newLine(depth + 1);
+        writer.writeCharacters(value);
     }
 
-    /** What was written, without the last end of line. */
-    String text() {
-        return text.substring(0, text.length() - 1);
+    /** Closes the root, and returns the document without a last end of line. */
+    String text() throws XMLStreamException {
+        close();
+        writer.close();
+        return text.toString();
     }
 
-    private StringBuilder indent() {
-        return text.append(INDENT.repeat(depth));
-    }
-
-    private void escape(String value) {
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '<' -> text.append("&lt;");
-                case '>' -> text.append("&gt;");
-                case '&' -> text.append("&amp;");
-                default -> text.append(c < ' ' ? ' ' : c);
-            }
-        }
+    private void newLine(int level) throws XMLStreamException {
+        writer.writeCharacters("\n" + "  ".repeat(level));
     }
 }
