@@ -4,6 +4,11 @@ import dev.liveset.daemon.admin.NativeLibrary;
 import dev.liveset.daemon.cli.XeCommand;
 import dev.liveset.daemon.fence.FenceAgentCommand;
 import dev.liveset.io.JavaInstallation;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -36,10 +41,10 @@ public final class Liveset implements Runnable {
     public static void main(String[] arguments) {
         JavaInstallation.outliveUpdates();
         NativeLibrary.preferInstalled();
-        if (Utf8Streams.isAsciiLocale()) {
-            Utf8Streams.enable();
-            refuseGarbled(arguments);
-        }
+        // Under cron or systemd, the locale would print the names as question marks.
+        System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
+        refuseGarbled(arguments);
         System.exit(execute(arguments));
     }
 
@@ -51,7 +56,7 @@ public final class Liveset implements Runnable {
         if (!words.isEmpty() && XeCommand.knows(words.get(0))) {
             words.add(0, "xe");
         }
-        return Commands.parserFor(words).execute(words.toArray(String[]::new));
+        return Commands.parserFor(words).setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8)).setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8)).execute(words.toArray(String[]::new));
     }
 
     /** Rejects an argument that Java could not decode, because a damaged name could match something else. */

@@ -14,6 +14,12 @@ public final class ProgramRun {
 
     private ProgramRun() {}
 
+    /** Runs a program without input. */
+    public static OptionalInt run(ProcessBuilder builder, Duration limit, Consumer<byte[]> output)
+            throws IOException, InterruptedException {
+        return run(builder, new byte[0], limit, output);
+    }
+
     /**
      * Returns the exit code, or nothing if the time limit has killed the program and its children.
      *

@@ -1,8 +1,8 @@
 package dev.liveset.daemon.admin;
 
 import dev.liveset.daemon.support.OwnProcess;
-import dev.liveset.daemon.support.Programs;
 import dev.liveset.runtime.files.AtomicFiles;
+import dev.liveset.runtime.files.ProgramRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ final class ClassArchive {
                 .directory(scratch.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        int code = Programs.run(builder, Duration.ofMinutes(LIMIT_MINUTES), output -> {})
+        int code = ProgramRun.run(builder, Duration.ofMinutes(LIMIT_MINUTES), output -> {})
                 .orElseThrow(() -> new IOException("java took longer than " + LIMIT_MINUTES + " min"));
         if (code != 0) {
             throw new IOException("java ended with exit code " + code);

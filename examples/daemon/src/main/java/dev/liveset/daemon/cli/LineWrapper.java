@@ -1,8 +1,5 @@
 package dev.liveset.daemon.cli;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /** Wraps long lines at word boundaries for a terminal. */
@@ -13,15 +10,6 @@ final class LineWrapper {
     private static final String BEFORE_COMMAND = ": liveset ";
 
     private LineWrapper() {}
-
-    /** Whether standard output is a terminal. {@code System.console()} does not answer that on every JDK. */
-    static boolean isForTerminal() {
-        try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString().matches("/dev/(pts/|tty|console).*");
-        } catch (IOException e) {
-            return false;
-        }
-    }
 
     /** Indents continuation lines. Table rows, commands and overlong words are not broken. */
     static String of(String text) {

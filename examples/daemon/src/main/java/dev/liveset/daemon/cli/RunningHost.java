@@ -10,6 +10,7 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.status.Reports;
+import dev.liveset.daemon.support.Terminal;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolView;
 import java.io.PrintWriter;
@@ -169,7 +170,7 @@ public final class RunningHost {
         var out = reply.code() == 0 || json
                 ? command.commandLine().getOut()
                 : command.commandLine().getErr();
-        out.println(json || exact || !LineWrapper.isForTerminal() ? reply.text() : LineWrapper.of(reply.text()));
+        out.println(json || exact || !Terminal.shows(Terminal.OUTPUT) ? reply.text() : LineWrapper.of(reply.text()));
         out.flush();
         return reply.code();
     }

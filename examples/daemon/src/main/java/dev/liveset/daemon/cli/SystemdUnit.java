@@ -1,12 +1,18 @@
 package dev.liveset.daemon.cli;
 
+import dev.liveset.runtime.files.ProgramRun;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Queries the state of a host's systemd unit. */
 record SystemdUnit(String name) {
+    /** Longer than the 25 s for which systemctl itself waits for systemd. */
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
     /**
      * The unit's present job, such as {@code stop} or {@code restart}; empty for none. The job is {@code restart}
      * during the stop phase of a restart too.
@@ -41,11 +47,8 @@ record SystemdUnit(String name) {
         List<String> command = new ArrayList<>(List.of(words));
         command.add(0, "systemctl");
         command.add(name);
-        Process asked = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        String told = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        asked.waitFor();
-        return told;
+        ByteArrayOutputStream told = new ByteArrayOutputStream();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        return ProgramRun.run(builder, LIMIT, told::writeBytes).isPresent() ? told.toString(StandardCharsets.UTF_8) : "";
     }
 }

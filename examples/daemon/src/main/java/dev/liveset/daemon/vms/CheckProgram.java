@@ -3,7 +3,7 @@ package dev.liveset.daemon.vms;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.Programs;
+import dev.liveset.runtime.files.ProgramRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,8 +41,8 @@ final class CheckProgram {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
         StringBuilder line = new StringBuilder();
-        OptionalInt code = Programs.run(
-                Programs.builder(command).redirectErrorStream(true),
+        OptionalInt code = ProgramRun.run(
+                new ProcessBuilder(command).redirectErrorStream(true),
                 Duration.ofSeconds(TIMEOUT_SECONDS),
                 output -> keepLastLine(output, line));
         if (code.isEmpty()) {

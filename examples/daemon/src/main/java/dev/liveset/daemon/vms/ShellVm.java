@@ -1,7 +1,6 @@
 package dev.liveset.daemon.vms;
 
 import dev.liveset.daemon.support.ProcessIdentity;
-import dev.liveset.daemon.support.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -61,7 +60,7 @@ public final class ShellVm {
     /** Starts an instance, which runs when this returns. Its process belongs to the caller's process group. */
     public static ShellVm start(Path disk, String instance, String host, Path haltSwitch) throws IOException {
         Files.deleteIfExists(haltSwitch);
-        Process process = Programs.builder(
+        Process process = new ProcessBuilder(
                         List.of("bash", "-c", LOOP, NAME, disk.toString(), instance, host, haltSwitch.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -1,6 +1,5 @@
 package dev.liveset.daemon.vms;
 
-import dev.liveset.daemon.support.Programs;
 import dev.liveset.runtime.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
@@ -32,7 +31,7 @@ final class VmLauncher {
     Process launch(List<String> program, String variable, Path value, Path logFile) throws IOException {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", prefix, "sh"));
         command.addAll(program);
-        ProcessBuilder builder = Programs.builder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(PrivateFiles.touch(logFile).toFile());

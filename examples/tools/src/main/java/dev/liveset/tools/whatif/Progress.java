@@ -1,19 +1,13 @@
 package dev.liveset.tools.whatif;
 
-import java.io.IOException;
+import dev.liveset.daemon.support.Terminal;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.function.LongSupplier;
 
 /** Shows a progress indicator on a terminal once the calculation has taken more than two seconds. */
 final class Progress implements AutoCloseable {
-    /** The numbers of the two streams. */
-    static final int OUTPUT = 1;
-
-    private static final int ERRORS = 2;
     private static final long PATIENCE_NANOS = 2_000_000_000L;
     private static final int SECOND_MILLIS = 1_000;
 
@@ -31,7 +25,7 @@ final class Progress implements AutoCloseable {
     }
 
     static Progress onTerminal(PrintWriter err) {
-        Progress progress = new Progress(isTerminal(ERRORS) ? err : null, System::nanoTime);
+        Progress progress = new Progress(Terminal.shows(Terminal.ERRORS) ? err : null, System::nanoTime);
         if (progress.terminal != null) {
             progress.timer = new Timer("progress", true);
             progress.timer.schedule(
@@ -45,17 +39,6 @@ final class Progress implements AutoCloseable {
                     SECOND_MILLIS);
         }
         return progress;
-    }
-
-    /** Whether the stream is a terminal; false if that cannot be determined. */
-    static boolean isTerminal(int stream) {
-        try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream))
-                    .toString()
-                    .matches("/dev/(pts/|tty).*");
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
     }
 
     /** Sets the description of the current work. */

@@ -2,6 +2,7 @@ package dev.liveset.tools.whatif;
 
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Terminal;
 import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.PlannerLimits;
 import dev.liveset.failover.PlannerPool;
@@ -133,7 +134,7 @@ public final class WhatIfCommand implements Callable<Integer> {
                 List<String> pools = InventoryFile.pools(input.batch);
                 progress.end();
                 warn();
-                if (!Progress.isTerminal(Progress.OUTPUT)) {
+                if (!Terminal.shows(Terminal.OUTPUT)) {
                     progress.begin("Planning"); // Else the lines show it.
                 }
                 tolerated = new Batch(planner, out, cautions).answer(input.batch.toString(), pools);
