@@ -56,7 +56,10 @@ public final class Liveset implements Runnable {
         if (!words.isEmpty() && XeCommand.knows(words.get(0))) {
             words.add(0, "xe");
         }
-        return Commands.parserFor(words).setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8)).setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8)).execute(words.toArray(String[]::new));
+        return Commands.parserFor(words)
+                .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
+                .execute(words.toArray(String[]::new));
     }
 
     /** Rejects an argument that Java could not decode, because a damaged name could match something else. */

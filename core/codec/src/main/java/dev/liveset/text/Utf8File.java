@@ -44,7 +44,10 @@ public final class Utf8File {
                             + ", which is the limit; check that this is the right file.");
         }
         if (bytes.length >= 2 && UTF_16_MARKS.contains(ByteBuffer.wrap(bytes).getChar())) {
-            bytes = UTF_16.newDecoder().decode(ByteBuffer.wrap(bytes)).toString().getBytes(UTF_8);
+            bytes = UTF_16.newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString()
+                    .getBytes(UTF_8);
         }
         String decoded = new String(bytes, UTF_8);
         String text = decoded.startsWith("\uFEFF") ? decoded.substring(1) : decoded;

@@ -30,12 +30,7 @@ class Utf8FileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "windows-1251,Офис,2",
-        "windows-1252,Büro,2",
-        "UTF-16LE,Office,2",
-        "UTF-16BE,Office,1"
-    })
+    @CsvSource({"windows-1251,Офис,2", "windows-1252,Büro,2", "UTF-16LE,Office,2", "UTF-16BE,Office,1"})
     void shouldRefuseAnotherEncodingByItsLine(String charset, String name, int line) throws IOException {
         Path file = file("# The pool\npool = " + name + "\n", charset);
         String message =

@@ -36,7 +36,8 @@ class DeploymentTest {
 
         for (String charset : List.of("UTF-16", "UTF-16LE", "windows-1252")) {
             Files.write(file, (sample + "node = Büro").getBytes(charset));
-            String message = assertThrows(IllegalArgumentException.class, () -> Settings.read(file)).getMessage();
+            String message = assertThrows(IllegalArgumentException.class, () -> Settings.read(file))
+                    .getMessage();
             assertTrue(message.contains("not UTF-8"), message);
         }
     }

@@ -72,22 +72,57 @@ class EditedFilesTest {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init((KeyStore) null);
         byte[] certificate = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
-        byte[] key = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded();
+        byte[] key = KeyPairGenerator.getInstance("EC")
+                .generateKeyPair()
+                .getPrivate()
+                .getEncoded();
         return Stream.of(
-                new Kind("pool.conf", PoolFile.EXAMPLE.replaceFirst("(?m)^pool .*", "pool = Büro"), true, file -> describe(PoolFile.read(file).pool())),
-                new Kind("host.conf", "name = alpha\n" + HostFile.EXAMPLE.replace("/srv/domains", "/srv/Büro"), true,
-                        file -> HostFile.read(file, (name, value) -> Optional.empty()).options()),
-                new Kind("xhad.conf", XHAD, true, file -> describe(XhadConf.read(file, PoolConfig.Mode.INTEROP).pool())),
+                new Kind(
+                        "pool.conf",
+                        PoolFile.EXAMPLE.replaceFirst("(?m)^pool .*", "pool = Büro"),
+                        true,
+                        file -> describe(PoolFile.read(file).pool())),
+                new Kind(
+                        "host.conf",
+                        "name = alpha\n" + HostFile.EXAMPLE.replace("/srv/domains", "/srv/Büro"),
+                        true,
+                        file -> HostFile.read(file, (name, value) -> Optional.empty())
+                                .options()),
+                new Kind(
+                        "xhad.conf",
+                        XHAD,
+                        true,
+                        file -> describe(
+                                XhadConf.read(file, PoolConfig.Mode.INTEROP).pool())),
                 new Kind("pool.key", KEYS, true, file -> PoolKeys.read(file).text()),
-                new Kind("observer.key", KEYS, false,
-                        file -> UdpPoolObserver.readKeys(file).stream().map(HexFormat.of()::formatHex).toList()),
-                new Kind(VM + ".xml", "<domain type='kvm'>\n<name>Büro</name>\n<uuid>" + VM + "</uuid>\n</domain>\n", false,
-                        file -> new DomainFile(directory).parse(VmId.parse(VM)).child("name").content()),
+                new Kind(
+                        "observer.key",
+                        KEYS,
+                        false,
+                        file -> UdpPoolObserver.readKeys(file).stream()
+                                .map(HexFormat.of()::formatHex)
+                                .toList()),
+                new Kind(
+                        VM + ".xml",
+                        "<domain type='kvm'>\n<name>Büro</name>\n<uuid>" + VM + "</uuid>\n</domain>\n",
+                        false,
+                        file -> new DomainFile(directory)
+                                .parse(VmId.parse(VM))
+                                .child("name")
+                                .content()),
                 new Kind("fence.conf", "agent = fence_ipmilan\npassword = Büro\n", true, EditedFilesTest::fenceOptions),
-                new Kind("pool.csv", "host;h1;8192\nhost;h2;8192\nvm;Büro;8192;h1\nvm;b;1024;h2\n", true, file -> run("whatif", file.toString())),
+                new Kind(
+                        "pool.csv",
+                        "host;h1;8192\nhost;h2;8192\nvm;Büro;8192;h1\nvm;b;1024;h2\n",
+                        true,
+                        file -> run("whatif", file.toString())),
                 new Kind("export.txt", VM + " name=Büro memory=512\n", true, this::imported),
                 new Kind("etcd.password", "Büro\n", true, file -> call(EtcdAccess.class, "password", file)),
-                new Kind("ca.pem", pem("CERTIFICATE", certificate), false, file -> call(pemFiles(), "certificates", file)),
+                new Kind(
+                        "ca.pem",
+                        pem("CERTIFICATE", certificate),
+                        false,
+                        file -> call(pemFiles(), "certificates", file)),
                 new Kind("key.pem", pem("PRIVATE KEY", key), true, file -> call(pemFiles(), "privateKey", file)));
     }
 
@@ -166,7 +201,8 @@ class EditedFilesTest {
     private static Object fenceOptions(Path file) throws Exception {
         Class<?> type = Class.forName(FenceAgents.class.getPackageName() + ".FenceDevice");
         try {
-            return open(type.getDeclaredField("options")).get(open(type.getDeclaredConstructor(Path.class)).newInstance(file));
+            return open(type.getDeclaredField("options"))
+                    .get(open(type.getDeclaredConstructor(Path.class)).newInstance(file));
         } catch (InvocationTargetException e) {
             throw (Exception) e.getCause();
         }

@@ -2,6 +2,7 @@ package dev.liveset.recovery.settings;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.spelling.Spellings;
 import java.util.Optional;
 
 /** The two ways to write the value of a setting. */

@@ -49,6 +49,8 @@ record SystemdUnit(String name) {
         command.add(name);
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-        return ProgramRun.run(builder, LIMIT, told::writeBytes).isPresent() ? told.toString(StandardCharsets.UTF_8) : "";
+        return ProgramRun.run(builder, LIMIT, told::writeBytes).isPresent()
+                ? told.toString(StandardCharsets.UTF_8)
+                : "";
     }
 }

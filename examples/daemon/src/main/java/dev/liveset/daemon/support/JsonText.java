@@ -41,7 +41,8 @@ public final class JsonText {
             }
             json.writeEndArray();
         } else {
-            json.writeObject(value == null || value instanceof Number || value instanceof Boolean ? value : value.toString());
+            json.writeObject(
+                    value == null || value instanceof Number || value instanceof Boolean ? value : value.toString());
         }
     }
 }

@@ -13,7 +13,9 @@ public final class Terminal {
 
     public static boolean shows(int stream) {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)).toString().matches("/dev/(pts/|tty|console).*");
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream))
+                    .toString()
+                    .matches("/dev/(pts/|tty|console).*");
         } catch (IOException e) {
             return false;
         }

@@ -28,7 +28,11 @@ final class CsvText {
     CsvText(String file, String text) {
         this.file = file;
         this.text = text;
-        this.separator = SEPARATOR.stream().flatMap(place -> place.matcher(text).results()).map(found -> found.group(1).charAt(0)).findFirst().orElse(',');
+        this.separator = SEPARATOR.stream()
+                .flatMap(place -> place.matcher(text).results())
+                .map(found -> found.group(1).charAt(0))
+                .findFirst()
+                .orElse(',');
     }
 
     /** Whether a line begins like an entry, whatever separates its cells. */
@@ -58,7 +62,8 @@ final class CsvText {
     private void records(CommentStrategy comments, Consumer<CsvRow> each) {
         int line = 1;
         try (CsvReader<CsvRecord> reader = CsvReader.builder()
-                        .fieldSeparator(separator).commentStrategy(comments)
+                        .fieldSeparator(separator)
+                        .commentStrategy(comments)
                         .trimWhitespacesAroundQuotes(true)
                         .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                         .missingFieldStrategy(FieldMismatchStrategy.IGNORE)

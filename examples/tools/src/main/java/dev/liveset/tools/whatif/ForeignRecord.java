@@ -2,7 +2,6 @@ package dev.liveset.tools.whatif;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.daemon.support.NumberParser;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;

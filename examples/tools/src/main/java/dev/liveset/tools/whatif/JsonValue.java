@@ -1,7 +1,6 @@
 package dev.liveset.tools.whatif;
 
 import dev.liveset.LivesetException;
-import dev.liveset.daemon.support.NumberParser;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;

@@ -31,7 +31,10 @@ final class XmlText {
     void element(String name, Object value) throws XMLStreamException {
         newLine(depth);
         writer.writeStartElement(name);
-        writer.writeCharacters(value instanceof Boolean flag ? flag ? "TRUE" : "FALSE" : value.toString().replaceAll("\\p{Cntrl}", " "));
+        writer.writeCharacters(
+                value instanceof Boolean flag
+                        ? flag ? "TRUE" : "FALSE"
+                        : value.toString().replaceAll("\\p{Cntrl}", " "));
         writer.writeEndElement();
     }
 

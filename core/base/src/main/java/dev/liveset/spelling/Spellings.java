@@ -1,4 +1,4 @@
-package dev.liveset.recovery.settings;
+package dev.liveset.spelling;
 
 import java.math.BigDecimal;
 import java.util.Locale;
@@ -13,8 +13,9 @@ public final class Spellings {
     private static final Set<String> YES = Set.of("yes", "true", "on", "enabled", "y", "1");
     private static final Set<String> NO = Set.of("no", "false", "off", "disabled", "n", "0", "none");
 
-    /** Three digits after a point could be a group of thousands. */
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,10}(?:\\.\\d{1,2})?)[\\s\\p{Z}]*([a-z]*)");
+    /** A number such as 1.024 is refused, because its point could also group the thousands. */
+    private static final Pattern AMOUNT =
+            Pattern.compile("(?![1-9]\\d{0,2}[.,]\\d{3}(?!\\d))(\\d{1,10}(?:[.,]\\d{1,9})?)[\\s\\p{Z}]*([a-z]*)");
 
     /** Memory comes in powers of two, so GB means GiB. */
     private static final Map<String, Long> MIB = Map.of("(m|mb|mib)?", 1L, "g|gb|gib", 1L << 10, "t|tb|tib", 1L << 20);
@@ -41,7 +42,7 @@ public final class Spellings {
     }
 
     /** A number without a unit is in MiB. */
-    static Optional<Long> mib(String text) {
+    public static Optional<Long> mib(String text) {
         return amount(text, MIB);
     }
 
@@ -54,7 +55,8 @@ public final class Spellings {
         Matcher amount = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
         return units.entrySet().stream()
                 .filter(unit -> amount.matches() && amount.group(2).matches(unit.getKey()))
-                .map(unit -> new BigDecimal(amount.group(1)).multiply(BigDecimal.valueOf(unit.getValue())))
+                .map(unit ->
+                        new BigDecimal(amount.group(1).replace(',', '.')).multiply(BigDecimal.valueOf(unit.getValue())))
                 .filter(value -> value.stripTrailingZeros().scale() <= 0)
                 .map(BigDecimal::longValue)
                 .findFirst();

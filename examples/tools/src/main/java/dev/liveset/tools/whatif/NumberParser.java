@@ -1,4 +1,4 @@
-package dev.liveset.daemon.support;
+package dev.liveset.tools.whatif;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -8,10 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses numbers and amounts of memory in the notations that people and spreadsheets use. On invalid input, every
+ * Parses numbers and amounts of memory in the notations that spreadsheets use. On invalid input, every
  * method throws an {@link IllegalArgumentException} whose message says what was expected.
  */
-public final class NumberParser {
+final class NumberParser {
     private static final Pattern GROUPED = Pattern.compile("\\d{1,3}(?:([ '’.,])\\d{3}(?:\\1\\d{3})*)(?:[.,]\\d+)?");
     private static final Pattern EITHER = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
     private static final Pattern PLAIN = Pattern.compile("[+-]?\\d{1,18}(?:[.,]\\d{1,18})?(?:[eE][+-]?\\d{1,2})?");
@@ -20,7 +20,7 @@ public final class NumberParser {
     private NumberParser() {}
 
     /** A whole number of this range. */
-    public static long whole(String text, long least, long most) {
+    static long whole(String text, long least, long most) {
         long digits = digits(text);
         if (digits >= 0 && digits >= least && digits <= most) {
             return digits;
@@ -34,7 +34,7 @@ public final class NumberParser {
      *
      * @param rounding for what is no whole MiB
      */
-    public static long mib(String text, RoundingMode rounding, long least, long most) {
+    static long mib(String text, RoundingMode rounding, long least, long most) {
         long digits = digits(text);
         if (digits >= 0 && digits >= least && digits <= most) {
             return digits;
@@ -58,7 +58,7 @@ public final class NumberParser {
     }
 
     /** Adds this unit to an amount that has none. */
-    public static String inUnit(String amount, String unit) {
+    static String inUnit(String amount, String unit) {
         String plain = normal(amount);
         return !plain.isEmpty() && Character.isDigit(plain.charAt(plain.length() - 1)) ? plain + unit : plain;
     }

@@ -1,0 +1,2 @@
+/** How people write the values of settings. */
+package dev.liveset.spelling;
