@@ -724,8 +724,19 @@
         -->
         <profile>
             <id>lint</id>
+            <!-- The check needs neither the shaded jars nor the package. -->
+            <properties>
+                <exec.skip>true</exec.skip>
+                <jdeb.skip>true</jdeb.skip>
+            </properties>
             <build>
                 <plugins>
+                    <plugin>
+                        <artifactId>maven-shade-plugin</artifactId>
+                        <configuration>
+                            <skip>true</skip>
+                        </configuration>
+                    </plugin>
                     <plugin>
                         <groupId>com.diffplug.spotless</groupId>
                         <artifactId>spotless-maven-plugin</artifactId>

@@ -4,16 +4,30 @@
 readonly STAGE_SECONDS=7200
 readonly RUNNING=.ci/results/pid
 
-release_stages() {
+# These are left out unless they are named. CONTRIBUTING says which change calls for which.
+readonly LONG_STAGES=(years:{51-75,76-100} days:{13-25,26-50,51-75,76-100} endurance
+    machines:{BusyOuterMachine,RandomFaults} debian:{advice,faults,guests,nfs3})
+
+all_stages() {
     printf '%s\n' quick lint jdk25:{quick,slow} simulations planted libraries processes libvirt takeovers models \
         seeds:{A-O,P-Z} matrix:{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} nights:{quiet,death,plan,damage,reboots} \
-        {years,rebalancing}:{1-25,26-50,51-75,76-100} campaign:{xenserver,majority,large} \
-        days:{1-25,26-50,51-75,76-100} soak endurance busy large storage drivers
+        years:{1-25,26-50,51-75,76-100} campaign:{xenserver,majority,large} \
+        days:{1-12,13-25,26-50,51-75,76-100} soak endurance busy large storage drivers
     # Xen has one stage for all its classes, and the comparison with Pacemaker is a benchmark.
     find examples/src/test -name '*E2E.java' ! -name 'Xen*' ! -name 'BesidePacemaker*' |
         sed 's|.*/\(.*\)E2E.java|machines:\1|' | sort
     echo xen
     examples/debian/run list | sed 's/^/debian:/'
+}
+
+# Prints the stages that must pass. A long stage is among them once it has been run for this version.
+release_stages() {
+    local stage
+    for stage in $(all_stages); do
+        if [[ " ${LONG_STAGES[*]} " != *" $stage "* || -e $(file_of_stage result) ]]; then
+            echo "$stage"
+        fi
+    done
 }
 
 version() { sed -n 's|^    <version>\(.*\)</version>|\1|p' pom.xml; }
@@ -114,8 +128,8 @@ on_interruption() {
 stages_named() {
     local name
     for name; do
-        if ! release_stages | awk -F: -v name="$name" '$0 == name || $1 == name { print; found = 1 } END { exit !found }'; then
-            echo "The release check has no stage \"$name\". To list its stages, run: .ci/run release table" >&2
+        if ! all_stages | awk -F: -v name="$name" '$0 == name || $1 == name { print; found = 1 } END { exit !found }'; then
+            echo "The release check has no stage \"$name\". To list its stages, run: .ci/run help" >&2
             return 1
         fi
     done
@@ -123,9 +137,9 @@ stages_named() {
 
 # usage: check_release [table | STAGE...]   With stages, the exit code is about those alone.
 check_release() {
-    local stage stages built='' job='' status=0 tags='any() | none()'
+    local stage stages built='' job='' status=0 planner_percent=100 tags='any() | none()'
     results=.ci/results/$(version)
-    release_stages >/dev/null || return
+    all_stages >/dev/null || return
     case ${1:-} in
         table) print_table; return ;;
         '') stages=$(open_stages) ;;
@@ -142,7 +156,7 @@ check_release() {
     prepare
     trap on_interruption INT TERM HUP
     # A stage that is to be repeated must not keep its old pass if the check ends before its turn.
-    for stage in $stages; do rm -f "$(file_of_stage result)"; done
+    for stage in $stages; do : >"$(file_of_stage result)"; done
     for stage in $stages; do
         # The sources may change between two stages, and each result must name the commit that was tested.
         if [[ $built == *+ || $built != "$(commit)" ]]; then

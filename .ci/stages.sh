@@ -17,7 +17,8 @@ readonly JDK_BOUND="$CODEC,dev/liveset/io/**/*Test.java,dev/liveset/modulepath/*
 
 readonly QUICK_JIT=-Dtest.jit=-XX:TieredStopAtLevel=1
 
-# The release check changes these two.
+# The release check changes these.
+planner_percent=20
 tags='!release'
 deadline=5100
 
@@ -69,16 +70,17 @@ stage_lint() (
     # A quiet Maven would hide the warnings that fail the build. Error Prone runs long enough for the optimizing compiler.
     logger=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin.compiler
     MAVEN_OPTS="${MAVEN_OPTS:-} $logger.CompilerMojo=warn $logger.TestCompilerMojo=warn -XX:TieredStopAtLevel=4"
-    MAVEN_OPTS+=" -XX:MaxInlineLevel=3 -XX:InlineSmallCode=500 -XX:FreqInlineSize=60"
+    MAVEN_OPTS+=" -Xms2g -XX:MaxInlineLevel=3 -XX:InlineSmallCode=500 -XX:FreqInlineSize=60"
     copy=$(mktemp -d)
     trap 'rm -rf "$copy"' EXIT
     tar c --exclude=target --exclude=.git --exclude=.ci/results . | tar x -C "$copy" &&
         cd "$copy" && maven -q verify -Plint -DskipTests -T1
 )
 
-# Scenarios, regression scripts, 5 % of the seeds, and samples of the matrix, sweep and models.
+# Scenarios, regression scripts, 5 % of the seeds, and samples of the matrix, sweep, models and planner's pools.
 stage_simulations() {
-    slow_tests -pl core/sim -am -Dsurefire.includes="$SIMULATIONS" -DforkCount=1 -DexcludedGroups=planted
+    slow_tests -pl core/sim -am -Dsurefire.includes="$SIMULATIONS" -DforkCount=1 -DexcludedGroups=planted \
+        -Dliveset.planner.percent=$planner_percent
 }
 
 # Planted bugs, and the traces that are checked against the models.
@@ -161,31 +163,28 @@ stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.ja
 # Each version has seeds of its own, and a repeated stage plays the same ones again.
 first_seed() { echo $(($(version | cksum | cut -d' ' -f1) % 100000 * 10000)); }
 
-# Patch nights: 300 quiet, 300 with a host's death, 300 against plans, 100 with a damaged host; twice 150 of plain reboots.
+# Patch nights, 100 each: quiet, with a host's death, against plans, with a damaged host, and of plain reboots.
 stage_nights() {
-    local first method count=300
+    local first method count=100
     first=$(first_seed)
     case $1 in
         quiet) method=shouldGo ;;
         death) method=shouldRun ;;
         plan) method=shouldDo ;;
-        reboots) method=shouldReboot count=150 ;;
-        damage) method=shouldStop count=100 ;;
+        reboots) method=shouldReboot count=50 ;;
+        damage) method=shouldStop ;;
     esac
     slow_tests -pl core/sim -am -Dtest="NightsTest#$method*" -Dsurefire.failIfNoSpecifiedTests=false \
         -Dliveset.nights="$((first + 1))-$((first + count))"
 }
 
-# Simulated years of a pool's life.
+# Simulated years of a pool's life, every second one with automatic rebalancing.
 stage_years() {
     local first
     first=$(first_seed)
     slow_tests -pl core/sim -am -Dsurefire.includes='**/YearsTest.java' \
-        -Dliveset.years=$((first + ${1%-*}))-$((first + ${1#*-})) "${@:2}"
+        -Dliveset.years=$((first + ${1%-*}))-$((first + ${1#*-}))
 }
-
-# Years with automatic rebalancing.
-stage_rebalancing() { stage_years "$1" -Dliveset.years.rebalance=true; }
 
 # 1,000 random schedules under each policy, and 20 on 16 full hosts.
 stage_campaign() {

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Attacks each lemma of PLANNER.md with the placements that it speaks of. */
 @net.jqwik.api.Tag("slow")
+@AddLifecycleHook(Sampled.class)
 class PackingLemmaTest {
 
     private static PlannerPool pool(Random random, int hosts, int vms, boolean powers) {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. {@code
- * -Dliveset.years.rebalance=true} turns automatic rebalancing on.
+ * Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. Years with an even seed
+ * have automatic rebalancing, unless {@code -Dliveset.years.rebalance} turns it on or off for all.
  */
 @Tag("slow")
 class YearsTest {
@@ -33,7 +33,8 @@ class YearsTest {
         int clean = 0;
         int episodes = 0;
         for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
-            Year.Result year = new Year(seed, Boolean.getBoolean("liveset.years.rebalance")).play();
+            String rebalances = System.getProperty("liveset.years.rebalance", String.valueOf(seed % 2 == 0));
+            Year.Result year = new Year(seed, Boolean.parseBoolean(rebalances)).play();
             if (range.length == 1) {
                 year.log().forEach(System.out::println);
             }

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.liveset.LivesetException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class RemoteShellTest {
@@ -23,9 +26,10 @@ class RemoteShellTest {
     }
 
     @Test
-    void givesUpOnAHostThatNeverAnswers() throws Exception {
+    void givesUpOnAHostThatNeverAnswers(@TempDir Path directory) throws Exception {
+        Path silent = Files.writeString(directory.resolve("silent"), "exec sleep 600\n");
         List<String> words = List.of("doctor");
-        assertEquals(Optional.empty(), reaching("tail -qF /dev/null").runOn("beta", words, Duration.ofMillis(50)));
+        assertEquals(Optional.empty(), reaching("sh " + silent).runOn("beta", words, Duration.ofMillis(50)));
         assertEquals(
                 0,
                 reaching("echo")
