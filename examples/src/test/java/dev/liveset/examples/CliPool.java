@@ -1,29 +1,52 @@
 package dev.liveset.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.daemon.admin.PackagedTool;
+import dev.liveset.member.PoolClient;
+import dev.liveset.member.PoolView;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Hosts on this machine that a test works by what it types into a shell. */
+/** Real daemons on this machine, without libvirt. A test types into a shell, as an operator would, or lets the pool
+ * {@link #form} hosts whose processes it controls. */
 public final class CliPool {
+    /** Below the ports that the kernel hands out, so that none is taken while its host is down. */
+    private static final int HEARTBEAT_PORT = 21994;
+
     private static final long PATIENCE_SECONDS = 120;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final Duration POLL = Duration.ofMillis(400);
     private static final Pattern LISTING =
             Pattern.compile("(?:cd (\\w+) && )?liveset ((?:status|vm list) --(?:state-dir|config)) ([\\w.]+)");
+
+    /** A VM holds a lock for as long as it runs. */
+    private static final String WITNESS = """
+            #!/bin/sh
+            exec 9>"../$2.lock"
+            flock -n 9 || echo "$3 on $4" >>../twice
+            echo "$3 on $4" >>../starts
+            echo $$ >"$LIVESET_PIDFILE.new" && mv "$LIVESET_PIDFILE.new" "$LIVESET_PIDFILE"
+            exec sleep infinity
+            """;
+
+    /** The hosts that {@link #form} has made. */
+    public final List<LocalHost> hosts = new ArrayList<>();
 
     private final Path directory;
     private final List<String> shell;
@@ -39,6 +62,59 @@ public final class CliPool {
         this.directory = directory;
         this.shell = shell;
         program("liveset", "#!/bin/sh\nexec '" + String.join("' '", PackagedTool.command(64)) + "' \"$@\"\n");
+    }
+
+    public CliPool(Path directory) throws IOException {
+        this(directory, List.of("bash", "-c"));
+    }
+
+    /**
+     * Formats a pool of alpha, beta and gamma, but starts no daemon.
+     *
+     * @param tool the daemons' command line
+     * @param settings further lines of the configuration, with the timings
+     */
+    public void form(List<String> tool, String settings) throws Exception {
+        Path config = Files.writeString(directory.resolve("pool.conf"), """
+                pool       = Local
+                generation = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b7a
+                statefile  = statefile
+                host.alpha = 00000000-0000-4000-8000-00000000000a 127.0.0.1:%1$d
+                host.beta  = 00000000-0000-4000-8000-00000000000b 127.0.0.2:%1$d
+                host.gamma = 00000000-0000-4000-8000-00000000000c 127.0.0.3:%1$d
+                """.formatted(HEARTBEAT_PORT) + settings);
+        done("liveset format --pool pool.conf");
+        for (String name : List.of("alpha", "beta", "gamma")) {
+            hosts.add(new LocalHost(tool, config, name));
+        }
+    }
+
+    /** Starts a pool with the unit's options, {@code balanced} timings, a key and idle VMs, and turns HA on. */
+    public void startAsShipped(String... optionsOfFirstHost) throws Exception {
+        program("vm", WITNESS);
+        program("key", "5e".repeat(32) + "\n");
+        form(PackagedTool.asInTheUnit(), """
+                vms        = 250
+                timings    = balanced
+                memory     = 32 GiB
+                key-file   = %1$s/key
+                vm-program = %1$s/vm
+                """.formatted(directory));
+        for (LocalHost host : hosts) {
+            host.startDaemon(host == hosts.get(0) ? optionsOfFirstHost : new String[0]);
+        }
+        await("liveset status --state-dir alpha", text -> text.contains("3 of 3 hosts online"));
+        done("liveset ha on --state-dir alpha");
+    }
+
+    /** Connects to the first of the {@link #hosts}. */
+    public PoolClient client() {
+        return PoolClient.connect(hosts.get(0).directory);
+    }
+
+    /** Each start of a VM of {@link #startAsShipped}, as the VMs themselves have recorded it. */
+    public List<String> starts() throws IOException {
+        return Files.readAllLines(directory.resolve("starts"));
     }
 
     public static int freePort() throws IOException {
@@ -59,17 +135,48 @@ public final class CliPool {
 
     /** Asks until the answer fits, and returns that one. */
     public String await(String question, Predicate<String> fits) throws Exception {
-        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        String last = "";
-        while (System.nanoTime() - limit < 0) {
-            last = ask(question);
-            if (fits.test(last)) {
-                return last;
-            }
+        String[] last = {""};
+        await(() -> {
+            last[0] = ask(question);
+            return fits.test(last[0]) ? null : "'" + question + "' still says:\n" + last[0];
+        });
+        return last[0];
+    }
 
-            LockSupport.parkNanos(POLL_NANOS);
+    /** Waits until there is nothing to complain of, which null stands for. */
+    public void await(Callable<String> complaint) throws Exception {
+        await(PATIENCE_SECONDS, complaint);
+    }
+
+    private void await(long seconds, Callable<String> complaint) throws Exception {
+        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        for (String now = complaint.call(); now != null; now = complaint.call()) {
+            if (System.nanoTime() - limit > 0) {
+                throw new AssertionError("After " + seconds + " s: " + now + logs());
+            }
+            watch(POLL);
         }
-        throw new AssertionError("'" + question + "' still says:\n" + last + logs());
+        watch(Duration.ZERO);
+    }
+
+    /** Waits for up to five minutes, which hundreds of VMs on a busy machine may need. */
+    public void awaitView(String what, Predicate<PoolView> condition) throws Exception {
+        try (PoolClient client = client()) {
+            await(300, () -> condition.test(client.view().get()) ? null : "not so: " + what + "\n");
+        }
+    }
+
+    /** Lets time pass, and fails if one of the {@link #hosts} was reset, or a VM has found that it runs twice. */
+    public void watch(Duration time) {
+        LockSupport.parkNanos(time.toNanos());
+        for (LocalHost host : hosts) {
+            Process daemon = host.daemon();
+            assertTrue(
+                    daemon == null || daemon.isAlive(),
+                    () -> host + " was reset, or its daemon has ended; see " + directory);
+        }
+        assertFalse(
+                Files.exists(directory.resolve("twice")), () -> "a VM ran twice; see the file 'twice' in " + directory);
     }
 
     /** Answers the usual questions in this JVM. A new one for each would take half a core from the hosts. */
@@ -108,6 +215,9 @@ public final class CliPool {
 
     /** Kills the hosts whose ids stand in files {@code NAME.pid}, and waits for their VMs, which still write meanwhile. */
     public void end() throws Exception {
+        for (LocalHost host : hosts) {
+            host.powerOff();
+        }
         type("for pid in *.pid */*.pid; do kill -9 $(cat $pid); done");
         await("cd /; ls -l /proc/[0-9]*/cwd 2>/dev/null", text -> !text.contains(directory.toString()));
     }

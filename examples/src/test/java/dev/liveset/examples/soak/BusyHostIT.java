@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostId;
-import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.commands.Handover;
+import dev.liveset.examples.CliPool;
+import dev.liveset.examples.LocalHost;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolClient;
 import dev.liveset.recovery.VmSpec;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,13 +44,13 @@ class BusyHostIT {
     Path directory;
 
     private final List<Process> loops = new ArrayList<>();
-    private ShippedPool pool;
-    private SoakHost beta;
+    private CliPool pool;
+    private LocalHost beta;
 
     @BeforeEach
     void startThePool() throws Exception {
-        pool = new ShippedPool(directory, 21998);
-        pool.start();
+        pool = new CliPool(directory);
+        pool.startAsShipped();
         beta = pool.hosts.get(1);
         try (PoolClient client = pool.client()) {
             UUID vm = new UUID(1, 1);
@@ -68,9 +68,9 @@ class BusyHostIT {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void end() throws Exception {
         loops.forEach(Process::destroyForcibly);
-        pool.close();
+        pool.end();
     }
 
     @Test
@@ -80,7 +80,7 @@ class BusyHostIT {
             takeOver("a planned restart");
             crash();
             if (round % 2 == 0) {
-                beta.startDaemon(PackagedTool.asInTheUnit());
+                beta.startDaemon();
                 assertFalse(beta.daemon().waitFor(random.nextInt(2_000), TimeUnit.MILLISECONDS));
                 crash();
             }
@@ -93,21 +93,22 @@ class BusyHostIT {
 
     private void crash() throws Exception {
         beta.crashDaemon();
-        assertFalse(pool.first().daemon().waitFor(RESTART_MILLIS, TimeUnit.MILLISECONDS));
+        assertFalse(pool.hosts.get(0).daemon().waitFor(RESTART_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void takeOver(String occasion) throws Exception {
         Instant begun = Instant.now();
-        String pid = Long.toString(beta.startDaemon(PackagedTool.asInTheUnit()));
+        String pid = Long.toString(beta.startDaemon());
         while (!beta.ask("host process").text().equals(pid)) {
             assertFalse(beta.daemon().waitFor(100, TimeUnit.MILLISECONDS), beta.endOfLog());
         }
         assertEquals(0, beta.ask("host " + Handover.AWAIT).code());
         System.out.println("After " + occasion + ", the new process was online in "
                 + Duration.between(begun, Instant.now()).toMillis() + " ms");
-        pool.await("beta is online", view -> view.host(beta.name).orElseThrow().state() == HostView.State.ONLINE);
+        pool.awaitView(
+                "beta is online", view -> view.host(beta.name).orElseThrow().state() == HostView.State.ONLINE);
         while (beta.ask("host " + Handover.CHECK).code() != 0) {
-            pool.pause();
+            pool.watch(Duration.ofSeconds(2));
         }
         assertTrue(beta.daemon().isAlive(), beta.endOfLog());
         assertEquals(List.of("db on beta"), pool.starts(), occasion);

@@ -3,9 +3,12 @@ package dev.liveset.examples.soak;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.daemon.admin.PackagedTool;
+import dev.liveset.examples.CliPool;
+import dev.liveset.examples.LocalHost;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.PoolView;
+import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
 import java.io.IOException;
@@ -57,13 +60,13 @@ class EnduranceIT {
 
     private final Random random = new Random(1);
     private final List<UUID> vms = new ArrayList<>();
-    private ShippedPool pool;
+    private CliPool pool;
     private int added;
 
     @BeforeEach
     void startThePool() throws Exception {
-        pool = new ShippedPool(directory, PORT);
-        pool.start();
+        pool = new CliPool(directory);
+        pool.startAsShipped("--page", String.valueOf(PORT));
         try (PoolClient client = pool.client()) {
             while (vms.size() < VMS) {
                 add(client.operations()).get().orThrow();
@@ -72,12 +75,12 @@ class EnduranceIT {
                 client.operations().start(vm).written().get().orThrow();
             }
         }
-        pool.await("all VMs run", ShippedPool::runsAll);
+        pool.awaitView("all VMs run", EnduranceIT::runsAll);
     }
 
     @AfterEach
-    void endTheHosts() throws IOException {
-        pool.close();
+    void endTheHosts() throws Exception {
+        pool.end();
     }
 
     @Test
@@ -90,7 +93,7 @@ class EnduranceIT {
         for (int round = 1; round <= rounds; round++) {
             failOver(pool.hosts.get(1 + round % 2));
             int commands = work(begun.plus(ROUND.multipliedBy(round)));
-            samples.add(Footprint.of(pool.first()));
+            samples.add(Footprint.of(pool.hosts.get(0)));
             System.out.println("Round " + round + ", " + commands + " commands: " + samples.get(round - 1));
         }
         int third = samples.size() / 3;
@@ -120,6 +123,10 @@ class EnduranceIT {
         results.forEach(result -> result.join().orThrow());
     }
 
+    private static boolean runsAll(PoolView view) {
+        return view.vms().stream().allMatch(vm -> vm.state() == VmView.State.RUNNING);
+    }
+
     private static long most(List<Long> amounts) {
         return amounts.stream().max(Long::compare).orElseThrow();
     }
@@ -131,15 +138,15 @@ class EnduranceIT {
                 VmSpec.builder(id, "vm" + added).memoryMib(128).build());
     }
 
-    private void failOver(SoakHost victim) throws Exception {
+    private void failOver(LocalHost victim) throws Exception {
         victim.powerOff();
-        pool.await(
+        pool.awaitView(
                 "the VMs of " + victim + " run elsewhere",
-                view -> ShippedPool.runsAll(view)
+                view -> runsAll(view)
                         && view.host(victim.name).orElseThrow().vms().isEmpty()
                         && !view.host(victim.name).orElseThrow().isLive());
-        victim.startDaemon(PackagedTool.asInTheUnit());
-        pool.await(
+        victim.startDaemon();
+        pool.awaitView(
                 victim + " is back",
                 view -> view.host(victim.name).orElseThrow().isLive());
     }
@@ -162,10 +169,10 @@ class EnduranceIT {
                 operations.restart(vms.get(random.nextInt(VMS))).done().get().orThrow();
                 commands += 5;
             }
-            assertEquals(0, pool.first().ask("vm list").code());
+            assertEquals(0, pool.hosts.get(0).ask("vm list").code());
             assertTrue(scrape("metrics").contains("liveset_"));
             assertTrue(scrape("picture").contains("vm" + added));
-            pool.pause();
+            pool.watch(Duration.ofSeconds(2));
         }
         return commands;
     }

@@ -2,6 +2,7 @@ package dev.liveset.examples.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.examples.LocalHost;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ final class Footprint {
     private Footprint() {}
 
     /** Collects the daemon's garbage, and returns each amount by its name. */
-    static Map<String, Long> of(SoakHost host) throws IOException, InterruptedException {
+    static Map<String, Long> of(LocalHost host) throws IOException, InterruptedException {
         String pid = Long.toString(host.daemon().pid());
         String status = Files.readString(Path.of("/proc", pid, "status"));
         Map<String, Long> amounts = new LinkedHashMap<>();

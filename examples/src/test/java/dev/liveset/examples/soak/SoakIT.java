@@ -2,6 +2,7 @@ package dev.liveset.examples.soak;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.examples.LocalHost;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -73,12 +74,12 @@ class SoakIT {
     /** For the last tenth of the rounds: they take long, and no command leads back to the test's short timings. */
     private final Deque<Step> lateSteps = new ArrayDeque<>(List.of(Step.POLICY_THERE_AND_BACK, Step.TIMINGS));
 
-    private SoakPool pool;
+    private SoakJudge pool;
     private int acknowledged;
 
     @Test
     void shouldKeepHostsCommandsAndVmsThroughRandomOperationsAndKills() throws Exception {
-        try (SoakPool started = new SoakPool(directory)) {
+        try (SoakJudge started = new SoakJudge(directory)) {
             pool = started;
             int round = 0;
             try {
@@ -94,7 +95,7 @@ class SoakIT {
     }
 
     private void begin() throws Exception {
-        for (SoakHost host : pool.hosts) {
+        for (LocalHost host : pool.hosts) {
             host.startDaemon();
         }
         pool.awaitRest();
@@ -112,9 +113,9 @@ class SoakIT {
         long begun = System.nanoTime();
         boolean isLate = ROUNDS - round < ROUNDS / 10 && !lateSteps.isEmpty();
         Step step = !isLate ? draw() : isPossible(lateSteps.peek()) ? lateSteps.poll() : Step.BRING_BACK;
-        List<SoakHost> members = pool.members();
-        SoakHost target = any(members);
-        for (SoakHost host : pool.hosts) {
+        List<LocalHost> members = pool.members();
+        LocalHost target = any(members);
+        for (LocalHost host : pool.hosts) {
             host.note("round " + round + ": " + step + " " + target);
         }
         Random forVms = new Random(random.nextLong());
@@ -172,7 +173,7 @@ class SoakIT {
         };
     }
 
-    private void take(Step step, SoakHost target) throws Exception {
+    private void take(Step step, LocalHost target) throws Exception {
         switch (step) {
             case NOTHING -> {}
             case SWITCH_HA -> switchHa();
@@ -218,7 +219,7 @@ class SoakIT {
             pool.insist(any(pool.hosts), "host on host=" + pool.inMaintenance);
             pool.inMaintenance = null;
         }
-        for (SoakHost host : pool.hosts) {
+        for (LocalHost host : pool.hosts) {
             if (host.daemon() == null) {
                 host.startDaemon();
             }
@@ -226,21 +227,21 @@ class SoakIT {
     }
 
     /** As the systemd unit does when the machine shuts down. */
-    private void shutDown(SoakHost host) throws Exception {
+    private void shutDown(LocalHost host) throws Exception {
         pool.insist(host, "host off reboot");
         host.powerOff();
     }
 
-    private void switchPoolOffAndOn(Step step, SoakHost target) throws Exception {
+    private void switchPoolOffAndOn(Step step, LocalHost target) throws Exception {
         pool.insist(target, "pool off");
         pool.poolOff = true;
         pool.awaitRest();
         if (step == Step.POOL_OFF_AND_ON) {
             pool.insist(any(pool.members()), "pool on");
         } else {
-            List<SoakHost> order = new ArrayList<>(pool.hosts);
+            List<LocalHost> order = new ArrayList<>(pool.hosts);
             Collections.shuffle(order, random);
-            for (SoakHost host : order) {
+            for (LocalHost host : order) {
                 shutDown(host);
             }
             bringBack();
@@ -249,15 +250,15 @@ class SoakIT {
     }
 
     /** Gives each command once, whatever the answer. A move is checked only if no host makes the VM move again. */
-    private void commandVms(Random chance, List<SoakHost> members, boolean isQuiet) throws Exception {
+    private void commandVms(Random chance, List<LocalHost> members, boolean isQuiet) throws Exception {
         for (int count = 0; count < COMMANDS_PER_ROUND; count++) {
-            SoakHost host = members.get(chance.nextInt(members.size()));
+            LocalHost host = members.get(chance.nextInt(members.size()));
             String vm = "vm" + chance.nextInt(MOST_VMS);
             // Commands that change nothing are avoided, because the daemon takes two seconds to answer one.
-            List<SoakHost> others = members.stream()
+            List<LocalHost> others = members.stream()
                     .filter(member -> !member.name.equals(pool.places.get(vm)))
                     .toList();
-            SoakHost other = others.get(chance.nextInt(others.size()));
+            LocalHost other = others.get(chance.nextInt(others.size()));
             int kind = chance.nextInt(10);
             String number = Integer.toString(chance.nextInt(4));
             Map<String, Set<String>> fields = pool.vms.get(vm);
@@ -282,7 +283,7 @@ class SoakIT {
         }
     }
 
-    private boolean give(SoakHost host, String words) throws Exception {
+    private boolean give(LocalHost host, String words) throws Exception {
         boolean isDone = pool.give(host, words).code() == 0;
         acknowledged += isDone ? 1 : 0;
         return isDone;
@@ -313,7 +314,7 @@ class SoakIT {
         return rest;
     }
 
-    private SoakHost any(List<SoakHost> hosts) {
+    private LocalHost any(List<LocalHost> hosts) {
         return hosts.get(random.nextInt(hosts.size()));
     }
 }

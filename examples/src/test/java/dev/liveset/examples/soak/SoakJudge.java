@@ -1,17 +1,14 @@
 package dev.liveset.examples.soak;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.fail;
-
+import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.control.Reply;
+import dev.liveset.examples.CliPool;
+import dev.liveset.examples.LocalHost;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -21,12 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Three real daemons, what they have acknowledged, and the checks that compare the two. */
-final class SoakPool implements AutoCloseable {
-    private static final String CONFIG = """
-            pool         = Soak
-            generation   = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b7a
-            statefile    = statefile
+/** Gives commands to three real daemons, and holds them to what they have acknowledged. */
+final class SoakJudge implements AutoCloseable {
+    private static final String SETTINGS = """
             vms          = 10
             heartbeat    = 250 ms / 4 s
             statefile-io = 250 ms / 4 s
@@ -36,20 +30,15 @@ final class SoakPool implements AutoCloseable {
             io-bound     = 300 ms
             pause-budget = 1500 ms
             drift        = 0.01
-            host.alpha   = 00000000-0000-4000-8000-00000000000a 127.0.0.1:21994
-            host.beta    = 00000000-0000-4000-8000-00000000000b 127.0.0.2:21994
-            host.gamma   = 00000000-0000-4000-8000-00000000000c 127.0.0.3:21994
             """;
 
-    private static final long PATIENCE_SECONDS = 120;
     /** A change of the timings takes up to three minutes. */
     private static final long ANSWER_SECONDS = 300;
 
-    private static final long LOOK_MILLIS = 150;
     private static final Pattern OBJECT = Pattern.compile("\\{\"name\":[^{}]*}");
     private static final Pattern FIELD = Pattern.compile("\"(\\w+)\":\"?([^\",}]*)");
 
-    final List<SoakHost> hosts = new ArrayList<>();
+    final List<LocalHost> hosts;
     /**
      * For each VM and each field of {@code vm list --json}, the values that it may have: that of the last acknowledged
      * command, and those of later commands whose outcome is not known.
@@ -62,28 +51,22 @@ final class SoakPool implements AutoCloseable {
     boolean haOn = true;
     boolean poolOff;
     /** Null for none. */
-    SoakHost inMaintenance;
+    LocalHost inMaintenance;
 
     private final Path directory;
+    private final CliPool pool;
     private final Map<String, VmDisk> disks = new HashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    SoakPool(Path directory) throws Exception {
+    SoakJudge(Path directory) throws Exception {
         this.directory = directory;
-        Path config = Files.writeString(directory.resolve("pool.conf"), CONFIG);
-        Path said = directory.resolve("format.log");
-        int code = SoakHost.liveset("format", "--pool", config.toString())
-                .redirectOutput(said.toFile())
-                .start()
-                .waitFor();
-        assertEquals(0, code, Files.readString(said));
-        for (String name : List.of("alpha", "beta", "gamma")) {
-            hosts.add(new SoakHost(config, name));
-        }
+        pool = new CliPool(directory);
+        pool.form(PackagedTool.command(128), SETTINGS);
+        hosts = pool.hosts;
     }
 
     /** The hosts that should be in the pool. */
-    List<SoakHost> members() {
+    List<LocalHost> members() {
         return hosts.stream()
                 .filter(host -> host.daemon() != null && !host.equals(inMaintenance))
                 .toList();
@@ -94,14 +77,14 @@ final class SoakPool implements AutoCloseable {
     }
 
     /** Gives a command once. */
-    Reply give(SoakHost host, String words) throws Exception {
+    Reply give(LocalHost host, String words) throws Exception {
         Reply reply = threads.submit(() -> host.ask(words)).get(ANSWER_SECONDS, TimeUnit.SECONDS);
         host.note(words + (reply.code() == 0 ? ": done" : ": " + reply.text()));
         return reply;
     }
 
     /** Gives a command until it is acknowledged, and never after that. */
-    void insist(SoakHost host, String words) throws Exception {
+    void insist(LocalHost host, String words) throws Exception {
         await(() -> {
             Reply reply = give(host, words);
             return reply.code() == 0 ? null : host + " refuses '" + words + "': " + reply.text();
@@ -110,37 +93,20 @@ final class SoakPool implements AutoCloseable {
 
     /** Waits until there is nothing to complain of. Fails at once when a host is reset or a VM runs twice. */
     void await(Callable<String> complaint) throws Exception {
-        long begun = System.nanoTime();
-        while (true) {
+        pool.await(() -> {
             String now = complaint.call();
             for (VmDisk disk : disks.values()) {
                 disk.writer();
             }
-            for (SoakHost host : hosts) {
-                if (host.daemon() != null && !host.daemon().isAlive()) {
-                    fail("The healthy host " + host + " was reset, or its daemon has ended.");
-                }
-            }
-            if (now == null) {
-                return;
-            }
-            if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
-                fail("After " + PATIENCE_SECONDS + " s: " + now);
-            }
-            Process watched = hosts.stream()
-                    .map(SoakHost::daemon)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElseThrow();
-            boolean unused = watched.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        }
+            return now;
+        });
     }
 
     /** Waits, without any help for the pool, until every member reports what was acknowledged and the VMs agree. */
     void awaitRest() throws Exception {
         await(() -> {
             Map<String, Map<String, String>> agreed = null;
-            for (SoakHost host : members()) {
+            for (LocalHost host : members()) {
                 String complaint = checkHosts(host);
                 Map<String, Map<String, String>> listed = objects(look(host, "vm list"));
                 complaint = complaint == null ? checkVms(listed) : complaint;
@@ -166,7 +132,7 @@ final class SoakPool implements AutoCloseable {
         });
     }
 
-    private String checkHosts(SoakHost asked) throws Exception {
+    private String checkHosts(LocalHost asked) throws Exception {
         String status = look(asked, "status");
         if (!status.contains("\"online\":true")
                 || status.contains("\"master\":null")
@@ -174,7 +140,7 @@ final class SoakPool implements AutoCloseable {
             return "it should be online with a master, and HA " + (haOn ? "on: " : "off: ") + status;
         }
         Map<String, Map<String, String>> listed = objects(status);
-        for (SoakHost host : hosts) {
+        for (LocalHost host : hosts) {
             Map<String, String> fields = listed.get(host.name);
             boolean isIn = fields.get("in").equals("true") && fields.get("off").equals("false");
             boolean isMember = members().contains(host);
@@ -214,7 +180,7 @@ final class SoakPool implements AutoCloseable {
         return null;
     }
 
-    private String look(SoakHost host, String words) throws Exception {
+    private String look(LocalHost host, String words) throws Exception {
         return threads.submit(() -> host.ask("--json " + words))
                 .get(ANSWER_SECONDS, TimeUnit.SECONDS)
                 .text();
@@ -235,17 +201,15 @@ final class SoakPool implements AutoCloseable {
 
     String logs() throws IOException {
         StringBuilder text = new StringBuilder();
-        for (SoakHost host : hosts) {
+        for (LocalHost host : hosts) {
             text.append(host.endOfLog());
         }
         return text.toString();
     }
 
     @Override
-    public void close() throws IOException {
-        for (SoakHost host : hosts) {
-            host.powerOff();
-        }
+    public void close() throws Exception {
         threads.shutdownNow();
+        pool.end();
     }
 }

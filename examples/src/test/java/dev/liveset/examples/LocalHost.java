@@ -1,7 +1,6 @@
-package dev.liveset.examples.soak;
+package dev.liveset.examples;
 
 import dev.liveset.LivesetException;
-import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import java.io.IOException;
@@ -14,12 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** One machine of the soak test: a real daemon with its keeper and its VMs. */
-final class SoakHost {
+/** One machine of a {@link CliPool}: a real daemon with its keeper and its VMs. */
+public final class LocalHost {
     private static final int LOG_LINES = 40;
 
-    final String name;
-    final Path directory;
+    public final String name;
+    public final Path directory;
+    private final List<String> tool;
     private final Path config;
     private final Path log;
     /** What the daemons have started. A keeper outlives its daemon, and works in another directory. */
@@ -27,45 +27,26 @@ final class SoakHost {
     /** Null while no daemon is expected to run. */
     private volatile Process daemon;
 
-    SoakHost(Path config, String name) throws IOException {
+    /** @param tool the command line of {@code liveset} */
+    LocalHost(List<String> tool, Path config, String name) throws IOException {
+        this.tool = tool;
         this.config = config;
         this.name = name;
         directory = Files.createDirectories(config.resolveSibling(name)).toRealPath();
         log = config.resolveSibling(name + ".log");
     }
 
-    static ProcessBuilder liveset(String... arguments) {
-        return liveset(PackagedTool.command(128), arguments);
-    }
-
-    private static ProcessBuilder liveset(List<String> tool, String... arguments) {
-        List<String> command = new ArrayList<>(tool);
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
-                .redirectInput(Path.of("/dev/null").toFile())
-                .redirectErrorStream(true);
-    }
-
     /** Starts a daemon. If one runs already, the new one takes over from it. Returns the new one's process id. */
-    long startDaemon() throws IOException {
-        return startDaemon(PackagedTool.command(128));
-    }
-
-    /** @param tool the command line of {@code liveset} */
-    long startDaemon(List<String> tool) throws IOException {
+    public long startDaemon(String... options) throws IOException {
         note("a daemon starts");
         rememberChildren();
-        daemon = liveset(
-                        tool,
-                        "host",
-                        "--config",
-                        config.toString(),
-                        "--name",
-                        name,
-                        "--state-dir",
-                        ".",
-                        "--run-dir",
-                        "run")
+        List<String> command = new ArrayList<>(tool);
+        command.addAll(
+                List.of("host", "--config", config.toString(), "--name", name, "--state-dir", ".", "--run-dir", "run"));
+        command.addAll(List.of(options));
+        daemon = new ProcessBuilder(command)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectErrorStream(true)
                 .directory(directory.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
@@ -73,12 +54,12 @@ final class SoakHost {
     }
 
     /** The daemon that is expected to run, or null. */
-    Process daemon() {
+    public Process daemon() {
         return daemon;
     }
 
     /** Kills only the daemon, so that its keeper has to end the VMs. */
-    void crashDaemon() throws IOException {
+    public void crashDaemon() throws IOException {
         rememberChildren();
         Process crashed = daemon;
         daemon = null;
@@ -87,7 +68,7 @@ final class SoakHost {
     }
 
     /** Ends every process of this machine, also those that a former daemon has left to its successor. */
-    void powerOff() throws IOException {
+    public void powerOff() throws IOException {
         rememberChildren();
         Process last = daemon;
         daemon = null;
@@ -107,7 +88,7 @@ final class SoakHost {
         }
     }
 
-    List<ProcessHandle> processes() {
+    public List<ProcessHandle> processes() {
         return ProcessHandle.allProcesses().filter(this::runsHere).toList();
     }
 
@@ -122,7 +103,7 @@ final class SoakHost {
     }
 
     /** Sends what the command line tool would send. A daemon that does not answer counts as a refusal. */
-    Reply ask(String words) {
+    public Reply ask(String words) {
         try {
             return ControlClient.ask(directory, List.of(words.split(" ", -1)));
         } catch (LivesetException e) {
@@ -130,11 +111,11 @@ final class SoakHost {
         }
     }
 
-    void note(String text) throws IOException {
+    public void note(String text) throws IOException {
         Files.writeString(log, "--- " + text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    String endOfLog() throws IOException {
+    public String endOfLog() throws IOException {
         List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
                 .lines()
                 .toList();
