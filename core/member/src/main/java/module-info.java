@@ -1,8 +1,13 @@
 /** Runs one host of a pool for the life of a process. Start with {@code Member}. */
+@SuppressWarnings("module") // The modules that look inside a member are compiled later.
 module dev.liveset.member {
     requires transitive dev.liveset.host;
     requires org.slf4j;
     requires static org.jspecify;
 
     exports dev.liveset.member;
+    exports dev.liveset.member.support to
+            dev.liveset.linux,
+            dev.liveset.micrometer,
+            dev.liveset.sim;
 }

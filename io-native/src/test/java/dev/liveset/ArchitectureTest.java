@@ -53,7 +53,6 @@ class ArchitectureTest {
             BASE + ".recovery.Attribute",
             BASE + ".recovery.TableRecovery",
             BASE + ".recovery.VacantSlots",
-            BASE + ".recovery.VmList",
             BASE + ".recovery.VmSpec",
             BASE + ".agent.HostAgent",
             BASE + ".agent.Fates");
@@ -553,7 +552,7 @@ class ArchitectureTest {
         }
         // Handing a host over to the daemon's next process is no command for the pool.
         assertEquals(
-                Set.of("Handover.java uses .prepareHandOver", "Handover.java uses dev.liveset.ConfigDigest"),
+                Set.of("Handover.java uses dev.liveset.member.support.MemberAccess", "Handover.java uses dev.liveset.ConfigDigest"),
                 undocumented);
     }
 

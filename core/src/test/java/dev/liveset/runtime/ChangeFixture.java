@@ -137,7 +137,7 @@ final class ChangeFixture implements AutoCloseable {
             snapshot = new StatefileSnapshot(config.hostCount());
             resumeNotes = new ResumeNotes();
             resumeNotes.begin(files, config, new UUID(0, index), 7, former);
-            LivesetHost.Builder given = LivesetHost.builder()
+            HostBuilder given = new HostBuilder()
                     .pool(config, config.idOf(index))
                     .clock(() -> nowNanos)
                     .heartbeat(this)
@@ -281,7 +281,7 @@ final class ChangeFixture implements AutoCloseable {
     /** The hosts that the members' sections list as excluded. */
     long excluded;
     /** Changes what the next agents are built of. */
-    BiConsumer<Integer, LivesetHost.Builder> customize = (host, builder) -> {};
+    BiConsumer<Integer, HostBuilder> customize = (host, builder) -> {};
 
     private final long liveset;
     private long nowNanos;

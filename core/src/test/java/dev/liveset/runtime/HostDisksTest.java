@@ -81,7 +81,7 @@ class HostDisksTest {
     }
 
     private HostDisks disks(PoolConfig edition) {
-        LivesetHost.Builder given = LivesetHost.builder()
+        HostBuilder given = new HostBuilder()
                 .pool(edition, pool.idOf(0))
                 .clock(() -> 0)
                 .statefiles(name -> name.isEmpty() ? former : next);
@@ -192,8 +192,8 @@ class HostDisksTest {
     @Test
     void shouldNotTakeAFreshDiskForTheLostOneWhenItOpensThatLater() throws IOException {
         Disk[] named = {next};
-        LivesetHost.Builder given =
-                LivesetHost.builder().pool(pool, pool.idOf(2)).statefiles(name -> named[0]);
+        HostBuilder given =
+                new HostBuilder().pool(pool, pool.idOf(2)).statefiles(name -> named[0]);
         HostDisks disks = new HostDisks(given.spec().ports(), new InlineMachine(), true);
         assertThrows(IOException.class, disks.statefile()::sizeBytes);
 

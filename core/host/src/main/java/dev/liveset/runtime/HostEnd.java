@@ -5,7 +5,7 @@ import dev.liveset.fencing.Verdict;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Why the agent of a {@link LivesetHost} stopped. This is the result of {@link LivesetHost#ended()}. */
+/** Why a member has ended, or one of its agents. */
 @NullMarked
 public sealed interface HostEnd {
     /**
@@ -18,8 +18,7 @@ public sealed interface HostEnd {
 
     /**
      * The host would have fenced itself, but it is in shadow mode (a trial mode without a watchdog). The agent has
-     * stopped, but the machine was not reset and its VMs keep running. You can start a new {@link LivesetHost} in its
-     * place.
+     * stopped, but the machine was not reset and its VMs keep running. You can start a new member in its place.
      *
      * @param verdict the reason, or null if the agent failed because of a bug
      * @param sentence the reason, as a message for the operator

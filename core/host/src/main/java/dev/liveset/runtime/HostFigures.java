@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The metrics of a {@link LivesetHost}: I/O latencies, and counts of the input that it has rejected.
+ * The metrics of a {@link HostRuntime}: I/O latencies, and counts of the input that it has rejected.
  *
  * @param statefile the latency of reading the statefile and of writing this host's heartbeat to it
  * @param heartbeat the time taken to send one heartbeat to all hosts

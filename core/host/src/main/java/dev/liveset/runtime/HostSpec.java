@@ -12,8 +12,6 @@ import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.Hypervisor;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.VmRecovery;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.statefile.StatefileVdi;
@@ -26,14 +24,14 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The settings of {@link LivesetHost.Builder}, frozen when the host is built. The builder documents each of them.
+ * The settings of {@link HostBuilder}, frozen when the host is built. The builder documents each of them.
  *
  * @param watchdog null in shadow mode
  * @param resumeDirectory null if the host never resumes an incarnation
  * @param nextPool null if the host takes no part in configuration changes
  * @param fencingPolicy null to use the pool's policy
  * @param quorum null if the host has no advisor
- * @param recovery null to use the pool table on the statefile
+ * @param livesetOnly whether other software manages the VMs
  * @param scheduler null if the application is not called about fenced hosts
  * @param readiness null if a VM is ready as soon as it runs
  */
@@ -59,7 +57,7 @@ record HostSpec(
         FailoverPlanner planner,
         FencingPolicy fencingPolicy,
         QuorumAdvisor quorum,
-        Function<RecoverySettings, VmRecovery> recovery,
+        boolean livesetOnly,
         Scheduler scheduler,
         UUID bootId,
         LongSupplier clock,

@@ -26,7 +26,7 @@ public final class NewDiskNote {
      * disk that has replaced a lost one.
      *
      * @param known the configuration that this host already has
-     * @param stateDirectory the directory passed to {@link LivesetHost.Builder#stateDirectory}
+     * @param stateDirectory the directory passed to {@link HostBuilder#stateDirectory}
      * @param newestOn reads the newest configuration from the disk with the given name, or returns null if that disk
      *     cannot be read
      * @throws LivesetException if the state directory's record of the replacement is damaged or unreadable

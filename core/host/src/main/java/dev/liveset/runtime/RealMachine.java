@@ -180,7 +180,7 @@ final class RealMachine implements Machine {
         VmRecovery recovery = recovery(config, settings, modules.planner);
         agent = new HostAgent(config, recovery, QuorumRules.OURS, modules.policy);
         boolean keepsVms = recovery instanceof TableRecovery;
-        if (spec.recorder() == HostRecorder.Mode.NOTHING || !keepsVms && !(recovery instanceof LivesetOnlyRecovery)) {
+        if (spec.recorder() == HostRecorder.Mode.NOTHING ) {
             return agent::step;
         }
         String planner = spec.planner().getClass().getName();
@@ -199,8 +199,8 @@ final class RealMachine implements Machine {
     }
 
     private VmRecovery recovery(AgentConfig config, RecoverySettings settings, FailoverPlanner planner) {
-        if (spec.recovery() != null) {
-            return spec.recovery().apply(settings);
+        if (spec.livesetOnly()) {
+            return new LivesetOnlyRecovery(settings);
         }
         return config.pool().mode() == PoolConfig.Mode.INTEROP
                 ? new LivesetOnlyRecovery(config.self()) // E10

@@ -4,7 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.agent.PoolStatus;
 import org.jspecify.annotations.NullMarked;
 
-/** The outcome of {@link LivesetHost#start()}. */
+/** The outcome of {@link HostRuntime#start()}. */
 @NullMarked
 public sealed interface StartResult {
     /**
@@ -16,7 +16,7 @@ public sealed interface StartResult {
 
     /**
      * The host did not join the liveset. Its agent has stopped without starting any VM. To retry, build a new
-     * {@link LivesetHost}; Liveset does not retry by itself.
+     * {@link HostRuntime}; Liveset does not retry by itself.
      *
      * @param code the error code
      * @param sentence a message for the operator: what happened and what to do

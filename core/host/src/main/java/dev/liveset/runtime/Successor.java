@@ -25,7 +25,7 @@ public final class Successor {
      * configuration, this host retries the switch after the join timeout (the time that a starting host has to join the
      * pool). If no host has switched, the change is abandoned.
      *
-     * @param next the configuration that the {@link LivesetHost.Builder#changes} callback received
+     * @param next the configuration that the {@link HostBuilder#changes} callback received
      * @param former the configuration of the agent that has stopped
      * @param build builds the host, or your wrapper around it; if it throws, it must first close whatever it has opened
      */

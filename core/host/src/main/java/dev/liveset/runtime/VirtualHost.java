@@ -10,6 +10,7 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
+import dev.liveset.recovery.LivesetOnlyRecovery;
 import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.VmRecovery;
 import dev.liveset.runtime.calls.BlockingHypervisor;
@@ -35,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * A host for the simulator. It consists of the same parts as a {@link LivesetHost}, but gets its time and files from a
+ * A host for the simulator. Its {@link HostRuntime} gets its time and files from a
  * {@link World} and has no threads, so a whole pool can run in one thread. Not thread-safe. The world may call back
  * into the host from its own methods, except for {@link #work} and {@link #resume}.
  *
@@ -50,7 +51,7 @@ public final class VirtualHost {
      */
     @Internal
     public interface World {
-        /** Returns the watchdog's clock. The host's own clock is {@link LivesetHost.Builder#clock}. */
+        /** Returns the watchdog's clock. The host's own clock is {@link HostBuilder#clock}. */
         long nanoTime();
 
         /** Returns the milliseconds since the epoch, from a clock that may be wrong. */
@@ -109,8 +110,8 @@ public final class VirtualHost {
         Agent agent(AgentConfig config, RecoverySettings settings);
 
         /**
-         * Creates the agent for a host built with {@link LivesetHost.Builder#livesetOnly} or
-         * {@link LivesetHost.Builder#recovery}. By default, the world ignores {@code recovery} and chooses its own.
+         * Creates the agent for a host built with {@link HostBuilder#livesetOnly}. By default, the world ignores
+         * {@code recovery} and chooses its own.
          */
         default Agent agent(AgentConfig config, RecoverySettings settings, VmRecovery recovery) {
             return agent(config, settings);
@@ -170,7 +171,7 @@ public final class VirtualHost {
     }
 
     private final World world;
-    private final HostParts parts;
+    private final HostRuntime parts;
     private final Access access = new Access();
     private final ArrayDeque<StatefileAccess> besideCycles = new ArrayDeque<>();
     private StatefileWork statefile;
@@ -180,15 +181,15 @@ public final class VirtualHost {
      *
      * @param given the host's settings; the world's hypervisor and state files replace those given here
      */
-    public VirtualHost(LivesetHost.Builder given, World world) {
+    public VirtualHost(HostBuilder given, World world) {
         this.world = world;
         HostSpec spec = given.spec();
-        parts = new HostParts(spec, new VirtualMachine(spec), spec.pool().indexOf(spec.self()));
+        parts = new HostRuntime(spec, new VirtualMachine(spec), spec.pool().indexOf(spec.self()));
     }
 
     /** Returns this host as an application sees it. Start and drive it only through this class. */
-    public LivesetHost host() {
-        return new LivesetHost(parts);
+    public HostRuntime host() {
+        return parts;
     }
 
     /** Returns whether the host has fenced itself because its agent threw an exception. */
@@ -196,16 +197,16 @@ public final class VirtualHost {
         return parts.requests().hasAgentThrown();
     }
 
-    /** Like {@link LivesetHost#startInvoked}. */
+    /** Like {@link HostRuntime#startInvoked}. */
     public CompletableFuture<StartResult> start() {
         CompletableFuture<StartResult> result = parts.start(false);
         access.beginNext();
         return result;
     }
 
-    /** Like {@link LivesetHost#invoke}, but never waits. */
+    /** Like {@link HostRuntime#invoke}, but never waits. */
     public boolean work() {
-        boolean more = parts.invoke(0);
+        boolean more = parts.invoke(Duration.ZERO);
         access.beginNext();
         return more;
     }
@@ -221,19 +222,19 @@ public final class VirtualHost {
         parts.tell(event);
     }
 
-    /** Like {@link LivesetHost#submit}, but does not forward a pool command to the master. */
+    /** Like {@link HostRequests#submit}, but does not forward a pool command to the master. */
     public CompletableFuture<CommandResult> submit(Command command) {
         return parts.requests().submitHere(command);
     }
 
-    /** Like {@link LivesetHost#submit(Command, Duration)}: a pool command is forwarded to the master in datagrams. */
+    /** Like {@link HostRequests#submit(Command, Duration)}: a pool command is forwarded to the master in datagrams. */
     public CompletableFuture<CommandResult> submit(Command command, Duration patience) {
-        return parts.requests().submit(command, patience.toNanos());
+        return parts.requests().submit(command, patience);
     }
 
-    /** Like {@link LivesetHost#change}. */
+    /** Like {@link HostRequests#change}. */
     public CompletableFuture<CommandResult> change(PoolConfig next, long patienceNanos) {
-        return parts.requests().change(next, patienceNanos);
+        return parts.requests().change(next, Duration.ofNanos(patienceNanos));
     }
 
     private record LaneAccess(RegionLanes.Access lane) implements StatefileAccess {
@@ -362,9 +363,9 @@ public final class VirtualHost {
         @Override
         public AgentSteps agent(AgentConfig config, RecoverySettings settings, ReplacedModules modules) {
             world.use(modules.planner, modules.policy);
-            Agent agent = spec.recovery() == null
+            Agent agent = !spec.livesetOnly()
                     ? world.agent(config, settings)
-                    : world.agent(config, settings, spec.recovery().apply(settings));
+                    : world.agent(config, settings, new LivesetOnlyRecovery(settings));
             return agent::step;
         }
 

@@ -142,7 +142,7 @@ class AgentDutyTest {
     private final ResetGuard deadlines = new ResetGuard(watchdog, () -> now, () -> monotonic);
     private final CountedVms vms = new CountedVms();
     private final Machine machine =
-            new RealMachine(LivesetHost.builder().clock(() -> now).spec());
+            new RealMachine(new HostBuilder().clock(() -> now).spec());
     private StatefileWork statefile;
     private StateDirectory files;
     private VerdictStore verdictStore;

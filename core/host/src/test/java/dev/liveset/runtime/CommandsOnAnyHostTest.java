@@ -82,7 +82,7 @@ class CommandsOnAnyHostTest {
     @TempDir
     Path directory;
 
-    private final List<LivesetHost> hosts = new ArrayList<>();
+    private final List<HostRuntime> hosts = new ArrayList<>();
     private final List<Vms> vms = new ArrayList<>();
     private final AtomicInteger questions = new AtomicInteger();
     private PoolConfig pool;
@@ -115,15 +115,15 @@ class CommandsOnAnyHostTest {
 
     @AfterEach
     void end() throws Exception {
-        hosts.forEach(LivesetHost::close);
+        hosts.forEach(HostRuntime::close);
         for (int host = 0; host < HOSTS; host++) {
             VerdictStoreTest.release(directory.resolve("lab" + host));
         }
     }
 
-    private LivesetHost host(int index) {
+    private HostRuntime host(int index) {
         vms.add(new Vms());
-        return LivesetHost.builder()
+        return new HostBuilder()
                 .pool(pool, pool.host(index).id())
                 .statefile(new SharedDisk(disk))
                 .heartbeat(UdpHeartbeatChannel.open(pool, index))
@@ -140,7 +140,7 @@ class CommandsOnAnyHostTest {
     @Test
     void shouldTakeOrdersOnEveryHostAndBeforeThereIsAMaster() throws Exception {
         List<CompletableFuture<StartResult>> starts =
-                hosts.stream().map(LivesetHost::start).toList();
+                hosts.stream().map(HostRuntime::start).toList();
         List<CompletableFuture<CommandResult>> early = new ArrayList<>();
         for (int host = 0; host < HOSTS; host++) {
             VmRecord vm = VmRecord.agile(new VmId(0, host), "early" + host, 64, VmRecord.Protection.RESTART);
@@ -175,7 +175,7 @@ class CommandsOnAnyHostTest {
     @Test
     void shouldTellTheTruthOfEveryOrderWhileTheMasterLeaves() throws Exception {
         for (CompletableFuture<StartResult> start :
-                hosts.stream().map(LivesetHost::start).toList()) {
+                hosts.stream().map(HostRuntime::start).toList()) {
             assertInstanceOf(StartResult.Joined.class, get(start));
         }
         assertEquals(CommandResult.OK, get(submit(0, new PoolCommand.EnableHa(true))));
@@ -185,7 +185,7 @@ class CommandsOnAnyHostTest {
         for (int order = 0; order < MAX_VMS; order++) {
             if (order == MAX_VMS / 2) {
                 answers.get(1).join();
-                assertEquals(CommandResult.OK, get(hosts.get(master).leave()));
+                assertEquals(CommandResult.OK, get(hosts.get(master).requests().submit(new Command.Leave(false))));
             }
             VmRecord vm = VmRecord.agile(new VmId(1, order), "vm" + order, 64, VmRecord.Protection.RESTART);
             answers.add(submit(other, new PoolCommand.DefineVm(vm)));
@@ -214,14 +214,14 @@ class CommandsOnAnyHostTest {
     @Test
     void shouldTellWhenAVmRunsHasMovedAndIsStopped() throws Exception {
         for (CompletableFuture<StartResult> start :
-                hosts.stream().map(LivesetHost::start).toList()) {
+                hosts.stream().map(HostRuntime::start).toList()) {
             PoolStatus first =
                     assertInstanceOf(StartResult.Joined.class, get(start)).status();
             assertTrue(first.master() >= 0 && first.table().epoch() > 0, "a host that has joined knows its pool");
         }
         int master = hosts.get(0).status().master();
         int member = (master + 1) % HOSTS;
-        PoolOrders orders = hosts.get(member).orders();
+        PoolOrders orders = PoolOrders.via(() -> hosts.get(member));
         VmId db = new VmId(2, 1);
         HostId last = pool.idOf((master + 2) % HOSTS);
         assertEquals(
@@ -266,13 +266,13 @@ class CommandsOnAnyHostTest {
     void shouldSayThatThereIsNoMasterWhenNoneComesInTime() throws Exception {
         CompletableFuture<StartResult> start = hosts.get(0).start();
         CommandResult alone =
-                get(hosts.get(0).submit(new Command.ForPool(new PoolCommand.EnableHa(true)), Duration.ofMillis(300)));
+                get(hosts.get(0).requests().submit(new Command.ForPool(new PoolCommand.EnableHa(true)), Duration.ofMillis(300)));
         assertEquals(CommandResult.Status.NOT_MASTER, alone.status());
         assertFalse(start.isDone(), "it still looks for the others");
     }
 
     private CompletableFuture<CommandResult> submit(int host, PoolCommand order) {
-        return hosts.get(host).submit(new Command.ForPool(order));
+        return hosts.get(host).requests().submit(new Command.ForPool(order));
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {

@@ -7,7 +7,6 @@ import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -30,31 +29,27 @@ class LivesetHostBuilderTest {
 
     @Test
     void shouldRefuseAnAmountThatCannotBe() {
-        List<Consumer<LivesetHost.Builder>> mistakes = List.of(
+        List<Consumer<HostBuilder>> mistakes = List.of(
                 builder -> builder.maxVms(0),
                 builder -> builder.hypervisor(NONE, -1),
-                builder -> builder.hypervisorCalls(0),
-                builder -> builder.hypervisorDeadline(Duration.ZERO),
-                builder -> builder.hypervisorDeadline(Duration.ofSeconds(-1)));
-        for (Consumer<LivesetHost.Builder> mistake : mistakes) {
+                builder -> builder.hypervisorCalls(0), builder -> builder.hypervisorCalls(0));
+        for (Consumer<HostBuilder> mistake : mistakes) {
             IllegalArgumentException refused =
-                    assertThrows(IllegalArgumentException.class, () -> mistake.accept(LivesetHost.builder()));
+                    assertThrows(IllegalArgumentException.class, () -> mistake.accept(new HostBuilder()));
             assertTrue(refused.getMessage().contains(" must be at least "), refused.getMessage());
         }
-        assertThrows(
-                ArithmeticException.class, () -> LivesetHost.builder().hypervisorDeadline(Duration.ofDays(200_000)));
+        
     }
 
     @Test
     void shouldRefuseNothingInPlaceOfAPort() {
-        List<Consumer<LivesetHost.Builder>> mistakes = List.of(
+        List<Consumer<HostBuilder>> mistakes = List.of(
                 builder -> builder.listener(null),
                 builder -> builder.keys(null),
                 builder -> builder.planner(null),
-                builder -> builder.recovery(null),
-                builder -> builder.hypervisorDeadline(null));
-        for (Consumer<LivesetHost.Builder> mistake : mistakes) {
-            assertThrows(NullPointerException.class, () -> mistake.accept(LivesetHost.builder()));
+                builder -> builder.scheduler(null));
+        for (Consumer<HostBuilder> mistake : mistakes) {
+            assertThrows(NullPointerException.class, () -> mistake.accept(new HostBuilder()));
         }
     }
 }

@@ -52,7 +52,7 @@ class MachineBootTest {
     }
 
     private static RealMachine host(Path stateDirectory) {
-        return new RealMachine(LivesetHost.builder()
+        return new RealMachine(new HostBuilder()
                 .stateDirectory(stateDirectory)
                 .bootId(UUID.randomUUID())
                 .spec());

@@ -47,7 +47,7 @@ class StartOrResumeTest {
     void shouldResumeAfterASecondCrashDuringTheTakeover(String write) {
         RecordingWatchdog watchdog = new RecordingWatchdog();
         watchdog.isLeftRunning = true;
-        HostSpec spec = LivesetHost.builder()
+        HostSpec spec = new HostBuilder()
                 .pool(POOL, SELF)
                 .statefile(new SwitchedVdi(4096))
                 .heartbeat(new QuietChannel())

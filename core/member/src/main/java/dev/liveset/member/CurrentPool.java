@@ -11,7 +11,7 @@ import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.MemberSettings;
 import dev.liveset.member.support.SharedCalls;
 import dev.liveset.member.support.Tasks;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostRuntime;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +57,7 @@ final class CurrentPool {
         return require(supervisor.pool());
     }
 
-    LivesetHost host() {
+    HostRuntime host() {
         return require(supervisor.agent()).host();
     }
 

@@ -4,7 +4,7 @@ import dev.liveset.HostId;
 import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostRuntime;
 
 /**
  * Lets the daemon take part in the life cycle of a {@link Member}. The methods are called one at a time, and may block.
@@ -33,14 +33,14 @@ public interface MemberHooks {
     default void awaitTurn() {}
 
     /** Called just before an agent starts. */
-    default void starts(LivesetHost host) {}
+    default void starts(HostRuntime host) {}
 
     /** Called when an agent has joined the pool. */
-    default void joined(LivesetHost host) {}
+    default void joined(HostRuntime host) {}
 
     /** Called when the host has left the pool, and the member waits for its return. */
     default void left() {}
 
     /** Returns whether the member starts another agent, after one has failed or could not start. */
-    boolean startsAgain(LivesetHost last, LivesetException failure);
+    boolean startsAgain(HostRuntime last, LivesetException failure);
 }

@@ -3,7 +3,8 @@ package dev.liveset.member;
 import dev.liveset.Internal;
 import dev.liveset.PoolConfig;
 import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostBuilder;
+import dev.liveset.runtime.HostRuntime;
 import dev.liveset.runtime.StartResult;
 import dev.liveset.runtime.StateFiles;
 import dev.liveset.statefile.StatefileVdi;
@@ -85,10 +86,10 @@ public interface MemberWorld {
     StateFiles stateFiles(Path directory);
 
     /** Builds an agent with the given configuration of the pool. */
-    LivesetHost build(LivesetHost.Builder builder, PoolConfig pool);
+    HostRuntime build(HostBuilder builder, PoolConfig pool);
 
     /** Starts the agent that {@link #build} has returned. */
-    CompletableFuture<StartResult> start(LivesetHost host);
+    CompletableFuture<StartResult> start(HostRuntime host);
 
     /**
      * Called when the member has ended. Tasks must still run afterwards, because they complete its futures. Those that

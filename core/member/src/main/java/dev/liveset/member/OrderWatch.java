@@ -43,11 +43,6 @@ final class OrderWatch {
         return new Tasks(world).publish(order.result);
     }
 
-    /** Lets the view say why, if a wait ends without an outcome. */
-    CompletableFuture<CommandResult> explain(VmId vm, CompletableFuture<CommandResult> wait) {
-        return new Tasks(world).publish(wait.thenCompose(result -> explained(vm, result)));
-    }
-
     private CompletableFuture<CommandResult> explained(VmId vm, CommandResult result) {
         return result.status() != Status.UNKNOWN
                 ? CompletableFuture.completedFuture(result)

@@ -25,7 +25,7 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.MoveStage;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostRuntime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -108,7 +108,7 @@ final class PoolPicture {
     }
 
     /** Returns a copy with what the agent knows beyond its status. */
-    PoolPicture asKnownBy(LivesetHost agent) {
+    PoolPicture asKnownBy(HostRuntime agent) {
         long found = HostSet.EMPTY;
         long replaced = HostSet.EMPTY;
         for (int host = 0; host < manifests.size(); host++) {

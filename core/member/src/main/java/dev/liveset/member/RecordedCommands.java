@@ -14,7 +14,7 @@ import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostRuntime;
 import dev.liveset.runtime.PoolOrders;
 import java.time.Duration;
 import java.util.List;
@@ -89,23 +89,6 @@ final class RecordedCommands {
         return Unchanged.sequenceIn(result.sentence()) > 0;
     }
 
-    /** Returns the route of {@link Member#orders}, whose commands complete as soon as they are durable. */
-    PoolOrders.Route untilDurable(OrderWatch watch) {
-        return new Route() {
-            @Override
-            public CompletableFuture<CommandResult> await(
-                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-                return awaitInFull(vm, wait, limit);
-            }
-
-            @Override
-            public CompletableFuture<CommandResult> awaitInFull(
-                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-                return watch.explain(vm, await(wait, limit));
-            }
-        };
-    }
-
     /** Returns the route of {@link PoolOperations}, which keeps warnings and lets the watch end a wait. */
     PoolOrders.Route untilRead(OrderWatch watch) {
         return new Route() {
@@ -121,13 +104,13 @@ final class RecordedCommands {
 
             @Override
             public CompletableFuture<CommandResult> await(
-                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                    VmId vm, BiFunction<HostRuntime, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
                 return watch.follow(vm, part -> await(wait, part), limit, verdict -> true);
             }
 
             @Override
             public CompletableFuture<CommandResult> awaitInFull(
-                    VmId vm, BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                    VmId vm, BiFunction<HostRuntime, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
                 return watch.follow(
                         vm,
                         part -> await(wait, part),
@@ -139,7 +122,7 @@ final class RecordedCommands {
 
     private class Route implements PoolOrders.Route {
         @Override
-        public LivesetHost host() {
+        public HostRuntime host() {
             return commands.host();
         }
 
@@ -150,7 +133,7 @@ final class RecordedCommands {
 
         @Override
         public CompletableFuture<CommandResult> await(
-                BiFunction<LivesetHost, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
+                BiFunction<HostRuntime, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
             return commands.await(wait, limit);
         }
     }

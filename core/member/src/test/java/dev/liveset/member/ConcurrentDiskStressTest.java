@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
@@ -86,7 +87,7 @@ class ConcurrentDiskStressTest {
             if (round % 3 == 1) {
                 for (Member member : members) {
                     if (member.master().equals(Optional.of(member.id()))) {
-                        member.host().yieldMaster(Duration.ofSeconds(1)).get().orThrow();
+                        MemberAccess.of(member).host().requests().yieldMaster(Duration.ofSeconds(1)).get().orThrow();
                     }
                 }
             }

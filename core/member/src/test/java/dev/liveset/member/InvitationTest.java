@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.support.Arguments;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.PoolCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -101,14 +101,14 @@ class InvitationTest {
                 .keys(keys)
                 .acceptJoins(root)
                 .start()) {
-            member.joined().join().submit(new PoolCommand.EnableHa(true)).join();
+            member.joined().join().operations().enableHa(true).join();
             Invitation once =
                     Invitation.parse(Invitation.forAny(1, keys, Instant.MAX).text());
             TestMachine b = machine("b");
             assertEquals(keys.text(), join(once, b).keys().text());
             assertEquals(b.id, join(once, b).id());
             assertRefused("already been used", () -> join(once, machine("c")));
-            member.submit(PoolCommand.editHost(1, Attributes.NONE.with(Attribute.RACK, "r2")))
+            member.operations().setHost(b.id, Map.of("rack", "r2"))
                     .join();
 
             TestMachine spare = machine("b");
@@ -120,7 +120,7 @@ class InvitationTest {
             assertEquals(List.of(spare.address), member.config().host(1).addresses());
             assertEquals(
                     "r2",
-                    member.status().orElseThrow().table().hostAttributes(1).get(Attribute.RACK));
+                    MemberAccess.of(member).status().orElseThrow().table().hostAttributes(1).get(Attribute.RACK));
             assertEquals(Set.of(a.id, b.id), member.hosts());
         }
     }

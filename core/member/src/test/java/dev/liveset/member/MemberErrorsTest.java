@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.member.support.RealWorld;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
@@ -221,7 +222,7 @@ class MemberErrorsTest {
 
     @Test
     void shouldCarryOnAfterAnErrorInACallback() {
-        CompletableFuture<Void> failed = member.host().report().thenRun(() -> failOnce(new AtomicBoolean(true)));
+        CompletableFuture<Void> failed = MemberAccess.of(member).host().requests().report().thenRun(() -> failOnce(new AtomicBoolean(true)));
         assertThrows(CompletionException.class, failed::join);
         assertWhole("an error in a callback");
     }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The application's part in the two choices of the quorum: which side of a network partition survives, and which host
- * is master. Pass an instance to {@code LivesetHost.Builder.quorum}. The rest of the quorum, which agrees on the liveset
+ * is master. Pass an instance to {@code Member.Builder.quorum}. The rest of the quorum, which agrees on the liveset
  * and proves that a host is fenced, cannot be replaced.
  *
  * <p><b>No safety guarantee rests on an advisor.</b> Whatever it answers, a VM runs only once and the pool has at most

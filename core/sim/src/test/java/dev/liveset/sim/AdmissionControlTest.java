@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.agent.Command;
 import dev.liveset.member.Member;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
@@ -13,9 +15,9 @@ import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.VmSetting;
-import dev.liveset.recovery.VmSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,15 +27,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Three hosts with 8 GiB each should tolerate one failure. Commands go to h3, which forwards them. */
-@SuppressWarnings("deprecation") // Released methods must keep working.
 class AdmissionControlTest {
     private final TestPool pool = TestPool.of(3).eachHost((host, member) -> member.vms(host.hypervisor(), 8192));
     private final Member member = pool.member("h3");
 
     @BeforeEach
     void setTarget() {
-        done(member.orders().enableHa(true));
-        done(member.orders().tolerate(1));
+        done(member.operations().enableHa(true));
+        done(member.operations().tolerate(1));
     }
 
     @AfterEach
@@ -52,23 +53,16 @@ class AdmissionControlTest {
     }
 
     private void enforce() {
-        done(member.submit(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, true))));
-    }
-
-    private static VmSpec spec(int number, long gib, Protection protection) {
-        return VmSpec.builder(new VmId(0, number), "vm" + number)
-                .memoryMib(gib << 10)
-                .protection(protection)
-                .build();
+        done(member.operations().admissionControl(true));
     }
 
     private VmId define(int number, long gib, Protection protection) {
-        done(member.orders().define(spec(number, gib, protection)));
+        done(member.operations().add(new VmId(0, number).uuid(), "vm" + number, gib << 10, Map.of("protection", protection == Protection.RESTART ? "restart" : "none")));
         return new VmId(0, number);
     }
 
     private CompletableFuture<CommandResult> start(VmId vm, int host) {
-        return member.submit(new PoolCommand.StartVm(vm, host));
+        return (host < 0 ? member.operations().start(vm.uuid()) : member.operations().start(vm.uuid(), pool.hosts().get(host).id())).written();
     }
 
     private VmId run(int number, long gib, int host) {
@@ -100,18 +94,18 @@ class AdmissionControlTest {
         String example = "after a loss of h1 there is no place for vm1.";
         VmId extra = define(5, 2, Protection.UNPROTECTED);
         assertBreaks(Status.REFUSED, "after a loss of", start(extra, 2));
-        assertBreaks(Status.REFUSED, example, member.submit(new PoolCommand.MoveVm(second, 2)));
+        assertBreaks(Status.REFUSED, example, member.operations().migrate(second.uuid(), member.id()).written());
         assertBreaks(
                 Status.REFUSED,
                 "after a loss of",
-                member.orders().edit(spec(4, 3, Protection.RESTART), Set.of(VmSetting.MEMORY)));
+                member.operations().update(new VmId(0, 4).uuid(), vm -> vm.memoryMib(3 << 10)));
         VmRecord copied = VmRecord.agile(new VmId(0, 4), "vm4", 3 << 10, Protection.RESTART)
                 .withAttributes(Attributes.NONE.with(Attribute.CANNOT_START_ON, "0"));
         assertBreaks(
                 Status.REFUSED,
                 "after a loss of",
-                pool.member("h1").submit(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY))));
-        done(member.orders().edit(spec(4, 2, Protection.RESTART), Set.of(VmSetting.MEMORY)));
+                MemberAccess.of(pool.member("h1")).host().requests().submit(new Command.ForPool(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY)))));
+        done(member.operations().update(new VmId(0, 4).uuid(), vm -> vm.memoryMib(2 << 10)));
         done(start(extra, 0));
         pool.run(Duration.ofSeconds(3));
         assertEquals("h2", pool.hostOf(second.uuid()).orElseThrow().name());
@@ -140,16 +134,16 @@ class AdmissionControlTest {
     void shouldRefuseAStartThatBreaksTheTargetForRacks() {
         enforce();
         for (int host = 0; host < 3; host++) {
-            done(member.orders().setRack(member.config().idOf(host), host < 2 ? "a" : "b"));
+            done(member.operations().setHost(pool.hosts().get(host).id(), Map.of("rack", host < 2 ? "a" : "b")));
         }
-        done(member.orders().tolerateRack(true));
+        done(member.operations().setPool("tolerate-rack", "yes"));
         run(1, 6, 0);
         assertBreaks(Status.REFUSED, "rack: after a loss of h1 and h2", start(define(2, 6, Protection.RESTART), 1));
     }
 
     @Test
     void shouldCountProtectedVmsOnEveryHostWhileHaIsOff() {
-        done(member.orders().enableHa(false));
+        done(member.operations().enableHa(false));
         enforce();
         for (int host = 0; host < 3; host++) {
             run(host + 1, 6, host);

@@ -12,6 +12,7 @@ import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
 import dev.liveset.member.Setting;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmBusyException;
 import dev.liveset.recovery.VmMove;
@@ -480,11 +481,11 @@ class AutoRebalanceTest extends PoolFixture {
     @Test
     void shouldStoreNoPauseWhileTheSettingIsOff() {
         leaveEmpty();
-        long sequence = member().host().status().table().sequence();
+        long sequence = MemberAccess.of(member()).host().status().table().sequence();
 
         done(operations().pauseRebalancing());
 
-        assertEquals(sequence, member().host().status().table().sequence());
+        assertEquals(sequence, MemberAccess.of(member()).host().status().table().sequence());
     }
 
     @Test
@@ -589,7 +590,7 @@ class AutoRebalanceTest extends PoolFixture {
 
     private void changeMaster() {
         String master = view().master().orElseThrow().name();
-        done(pool.member(master).host().yieldMaster(Duration.ofSeconds(10)));
+        done(MemberAccess.of(pool.member(master)).host().requests().yieldMaster(Duration.ofSeconds(10)));
         pool.run(Duration.ofSeconds(15));
         assertNotEquals(master, view().master().orElseThrow().name());
     }
@@ -609,7 +610,7 @@ class AutoRebalanceTest extends PoolFixture {
     }
 
     private long migrating() {
-        return member().host().status().table().vms().stream()
+        return MemberAccess.of(member()).host().status().table().vms().stream()
                 .filter(vm -> vm.move() != null)
                 .count();
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.agent.Command;
+import dev.liveset.member.support.MemberAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +73,7 @@ class DrainingMasterTest {
 
     @Test
     void shouldAcceptCommandsIfNoOtherHostStandsForElection() {
-        others.forEach(host -> pool.await(host.member().host().submit(new Command.RequestMaster(false))));
+        others.forEach(host -> pool.await(MemberAccess.of(host.member()).host().requests().submit(new Command.RequestMaster(false))));
         drain(master);
 
         UUID vm = loseLastHost();
@@ -103,6 +104,6 @@ class DrainingMasterTest {
     }
 
     private static int masterSeenBy(TestHost host) {
-        return host.member().status().orElseThrow().master();
+        return MemberAccess.of(host.member()).status().orElseThrow().master();
     }
 }

@@ -11,6 +11,7 @@ import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.MaintenancePlan.Action;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.VmMobility;
@@ -421,6 +422,6 @@ class MaintenancePlanTest extends PoolFixture {
     }
 
     private long sequence() {
-        return pool.member("h1").status().orElseThrow().table().sequence();
+        return MemberAccess.of(pool.member("h1")).status().orElseThrow().table().sequence();
     }
 }

@@ -10,6 +10,7 @@ import dev.liveset.member.PoolOperations;
 import dev.liveset.member.RollingUpdate;
 import dev.liveset.member.UpdateProgress;
 import dev.liveset.member.UpdateResult;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmBusyException;
@@ -238,7 +239,7 @@ final class Night {
     private Map<Guest, Integer> intendedLayout() {
         Map<Guest, Integer> layout = judge.layout();
         PoolTable table =
-                kit.hosts().get(master()).member().status().orElseThrow().table();
+                MemberAccess.of(kit.hosts().get(master()).member()).status().orElseThrow().table();
         layout.replaceAll((guest, on) -> {
             VmRecord vm = table.find(VmId.of(guest.id()));
             return (vm.move() == null ? vm.assignment() : vm.move()).host();

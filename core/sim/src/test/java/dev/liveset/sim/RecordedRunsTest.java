@@ -9,6 +9,7 @@ import dev.liveset.agent.PoolEvent;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
+import dev.liveset.runtime.HostBuilder;
 import dev.liveset.sim.checkers.JournalJudge;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ class RecordedRunsTest {
     @SuppressWarnings("deprecation") // The released listener must not get the reports either.
     void shouldRecordACrashRightAfterTheStartAndTellNoListener() {
         List<PoolEvent> heard = new ArrayList<>();
-        pool.eachHost((host, member) -> member.listener(heard::add));
+        pool.eachHost((host, member) -> member.customize(agent -> HostBuilder.of(agent).observer(heard::add)));
         UUID vm = begin("h3");
         pool.play("halt-vm 1");
         pass(20);

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.Reason;
 import dev.liveset.VmId;
+import dev.liveset.agent.Command;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
@@ -125,10 +127,7 @@ class StartAnywayTest {
     void shouldGiveItsReasonAndIgnoreWhatAnInterruptedOverrideHasLeft() {
         restore();
         VmRecord carrier = VmRecord.agile(VmId.of(db), "db", 1, VmRecord.Protection.RESTART);
-        pool.await(pool.member("h3")
-                        .submit(PoolCommand.edit(
-                                carrier.withAttributes(Attributes.anyway(true)), Set.of(VmSetting.ATTRIBUTES))))
-                .orThrow();
+        pool.await(MemberAccess.of(pool.member("h3")).host().requests().submit(new Command.ForPool(PoolCommand.edit(carrier.withAttributes(Attributes.anyway(true)), Set.of(VmSetting.ATTRIBUTES))))).orThrow();
         pool.run(Duration.ofSeconds(3));
 
         assertEquals(

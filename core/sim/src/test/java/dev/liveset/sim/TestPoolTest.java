@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
@@ -17,6 +16,7 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.HostBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test kit with an application's hypervisor, listener and modules. */
-@SuppressWarnings("deprecation") // Released methods must keep working.
 class TestPoolTest {
     /** An adapter as an application would write it. Tests override a method to make a mistake. */
     private static class Adapter implements Hypervisor {
@@ -88,7 +87,7 @@ class TestPoolTest {
     void shouldFailOverThroughTheApplicationsHypervisorAndTellItsListener() {
         List<PoolEvent> events = new ArrayList<>();
         try (TestPool pool = TestPool.of(3)) {
-            pool.eachHost((host, member) -> member.vms(new Adapter(host), 8192).listener(events::add));
+            pool.eachHost((host, member) -> member.vms(new Adapter(host), 8192).customize(agent -> HostBuilder.of(agent).observer(events::add)));
             UUID vm = pool.startVm("db1", "h3");
             assertEquals(Set.of(vm), pool.host("h3").runningVms());
             pool.play("power-off h3").runUntil(() -> pool.hostOf(vm).isPresent());
@@ -160,8 +159,8 @@ class TestPoolTest {
     void shouldNotSwallowAFailedAssertionInTheListener() {
         assertCaught(
                 "no host may be removed",
-                (host, member) -> member.listener(
-                        event -> assertFalse(event instanceof PoolEvent.HostRemoved, "no host may be removed")),
+                (host, member) -> member.customize(agent -> HostBuilder.of(agent).observer(
+                        event -> assertFalse(event instanceof PoolEvent.HostRemoved, "no host may be removed"))),
                 pool -> pool.play("power-off h3").run(Duration.ofMinutes(1)));
     }
 
@@ -170,11 +169,11 @@ class TestPoolTest {
         List<String> checked = new ArrayList<>();
         try (TestPool pool = TestPool.of(3)) {
             pool.eachHost((host, member) ->
-                    member.customize(agent -> agent.readiness(vm -> checked.add(vm.name()), Duration.ofSeconds(2))));
+                    member.customize(agent -> HostBuilder.of(agent).readiness(vm -> checked.add(vm.name()), Duration.ofSeconds(2))));
             UUID vm = pool.startVm("db1", "h3");
             Member member = pool.member("h1");
-            CommandResult moved = pool.await(member.orders()
-                    .move(VmId.of(vm), HostId.of(pool.host("h2").id()))
+            CommandResult moved = pool.await(member.operations()
+                    .migrate(vm, pool.host("h2").id())
                     .done());
             assertEquals(CommandResult.Status.DONE, moved.status(), moved::toString);
             assertTrue(checked.contains("db1"));

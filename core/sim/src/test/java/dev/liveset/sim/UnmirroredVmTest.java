@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.agent.Command;
 import dev.liveset.member.Problem;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolCommand;
@@ -105,8 +107,7 @@ class UnmirroredVmTest {
         report("h1", false);
         assertEquals(-1, links.get("h3").find(db).orElseThrow().unmirroredHost());
         report("h2", false);
-        pool.await(pool.member("h3")
-                .submit(new PoolCommand.DefineVm(VmRecord.agile(db, "db", 512, VmRecord.Protection.RESTART))));
+        pool.await(MemberAccess.of(pool.member("h3")).host().requests().submit(new Command.ForPool(new PoolCommand.DefineVm(VmRecord.agile(db, "db", 512, VmRecord.Protection.RESTART)))));
         assertEquals(1, links.get("h3").find(db).orElseThrow().unmirroredHost());
 
         report("h2", true);
@@ -120,7 +121,7 @@ class UnmirroredVmTest {
         assertEquals(List.of(Custody.ELSEWHERE, Custody.HERE, Custody.ELSEWHERE), custodies());
 
         PoolLink leaver = links.get("h2");
-        pool.await(pool.member("h3").submit(PoolCommand.maintenance(1)));
+        pool.await(pool.member("h3").operations().beginMaintenance(pool.host("h2").id()));
         pool.run(Duration.ofSeconds(30));
         links.put("h2", leaver); // Its later agents do not join.
 

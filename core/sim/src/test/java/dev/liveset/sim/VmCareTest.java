@@ -4,25 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.HostId;
 import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
-import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.Monitoring;
-import dev.liveset.runtime.PoolOrders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +33,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the pool does with a hypervisor's knowledge of definitions, boots and shutdowns. */
-@SuppressWarnings("deprecation") // Released methods must keep working.
 class VmCareTest {
     private final Map<String, String> obstacles = new HashMap<>();
     private final List<Duration> shutdowns = new ArrayList<>();
@@ -115,12 +111,12 @@ class VmCareTest {
         pool.close();
     }
 
-    private PoolOrders orders() {
-        return pool.member("h3").orders();
+    private PoolOperations operations() {
+        return pool.member("h3").operations();
     }
 
     private PoolStatus status(String host) {
-        return pool.member(host).host().status();
+        return MemberAccess.of(pool.member(host)).host().status();
     }
 
     private VmRecord record() {
@@ -133,9 +129,9 @@ class VmCareTest {
 
     @Test
     void shouldFollowAGrownDefinitionDespiteAdmissionControl() {
-        pool.await(orders().tolerate(1));
+        pool.await(operations().tolerate(1));
         pool.await(pool.member("h3")
-                .submit(PoolCommand.editPool(Attributes.NONE.with(Attribute.ADMISSION_CONTROL, true))));
+                .operations().admissionControl(true));
         memoryMib = 9000;
         pool.runUntil(() -> tolerated() == 0);
         assertEquals(9000, record().memoryMib());
@@ -183,7 +179,7 @@ class VmCareTest {
         memoryMib = 512;
         pool.runUntil(() -> record().memoryMib() == 512).run(Duration.ofSeconds(2));
 
-        pool.await(orders().define(VmSpec.builder(db, "ledger").memoryMib(600).build()));
+        pool.await(operations().update(db.uuid(), vm -> vm.name("ledger").memoryMib(600)));
         pool.run(Duration.ofSeconds(5));
 
         assertEquals("ledger 600", record().name() + " " + record().memoryMib());
@@ -195,12 +191,9 @@ class VmCareTest {
         assertTrue(pool.await(pool.member("h1").operations().stop(db.uuid()).done())
                 .sentence()
                 .contains("has not shut down in time"));
-        assertTrue(pool.member("h2").host().why(db).get(0).sentence().contains("keeps running"));
+        assertTrue(pool.journal().history(db.uuid()).stream().anyMatch(event -> event.message().contains("keeps running")));
 
-        pool.await(orders().define(VmSpec.builder(db, "db")
-                .memoryMib(1024)
-                .attribute(Attribute.SHUTDOWN_TIMEOUT, "15 min")
-                .build()));
+        pool.await(operations().update(db.uuid(), vm -> vm.attribute(Attribute.SHUTDOWN_TIMEOUT, "15 min")));
 
         assertEquals(
                 CommandResult.OK,
@@ -220,16 +213,16 @@ class VmCareTest {
     @Test
     void aReleasedVmKeepsRunningAndCanBeAddedAgain() {
         // The master repeats a recent shutdown if it finds the VM running.
-        pool.await(orders().stop(db).done());
-        pool.await(orders().start(db, HostId.of(pool.host("h2").id())).done());
+        pool.await(operations().stop(db.uuid()).done());
+        pool.await(operations().start(db.uuid(), pool.host("h2").id()).done());
 
-        assertEquals(CommandResult.OK, pool.await(orders().release(db)));
+        assertEquals(CommandResult.OK, pool.await(operations().release(db.uuid())));
 
         pool.run(Duration.ofSeconds(10));
         assertNull(record());
         assertEquals(List.of(), status("h2").claims());
-        pool.await(orders().define(VmSpec.builder(db, "db").memoryMib(1024).build()));
-        assertEquals(CommandResult.OK, pool.await(orders().start(db).done()));
+        pool.await(operations().add(db.uuid(), "db", 1024, Map.of()));
+        assertEquals(CommandResult.OK, pool.await(operations().start(db.uuid()).done()));
         assertEquals(List.of("h2", "h2"), starts);
         assertEquals(1, shutdowns.size());
     }

@@ -59,7 +59,9 @@ class ReleasedProgramsIT {
     @Test
     void shouldRunTheDemoAndTheReplacedModules() throws Exception {
         Path consumer = examples.resolve("consumer");
-        compile(consumer, "src/main/java/org", "src/test/java");
+        // The package "scheduler" of these tests builds a bare HostRuntime, which the changelog lists as a break.
+        String tests = "src/test/java/org/example/stack/";
+        compile(consumer, "src/main/java/org", tests + "demo", tests + "modules", tests + "EmbeddingTest.java", tests + "Redeployment.java");
         runTests(consumer, "org.example.stack.demo.DemoTest", "org.example.stack.modules.ModulesTest");
     }
 

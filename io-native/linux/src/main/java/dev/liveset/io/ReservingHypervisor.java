@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * <pre>{@code
  * Hypervisor reserving = new ReservingHypervisor(hypervisor, pool, thisHost,
  *         vm -> List.of(KernelReservation.of(diskOf(vm))), report -> log.info(report.evidence()));
- * LivesetHost.builder().hypervisor(reserving, memoryMib) // the other settings stay the same
+ * Member.builder().vms(reserving, memoryMib) // the other settings stay the same
  * }</pre>
  *
  * <p>Use this class on all hosts of the pool or on none, and only for disks to which a single VM writes. The VM must

@@ -4,7 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.member.lifecycle.Situation;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostRuntime;
 
 /**
  * One of the agents that a member runs one after another.
@@ -12,7 +12,7 @@ import dev.liveset.runtime.LivesetHost;
  * @param pool the configuration that it was built with
  * @param takesOver whether it inherits the watchdog and the VMs of another agent
  */
-public record RunningAgent(PoolConfig pool, LivesetHost host, boolean takesOver) {
+public record RunningAgent(PoolConfig pool, HostRuntime host, boolean takesOver) {
     /** Returns the status while the agent is in the liveset, and otherwise null. */
     public PoolStatus online() {
         PoolStatus status = host.status();

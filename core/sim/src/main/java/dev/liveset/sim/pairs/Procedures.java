@@ -5,6 +5,7 @@ import dev.liveset.StatefilePlace;
 import dev.liveset.VmId;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolOperations;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -315,7 +316,7 @@ final class Procedures {
                 .filter(host -> host.isOnline() && host.process().master() == host.index())
                 .findFirst()
                 .orElse(pool.host(0));
-        return isDone(console.ask(master, member -> member.host().yieldMaster(Duration.ofSeconds(10))));
+        return isDone(console.ask(master, member -> MemberAccess.of(member).host().requests().yieldMaster(Duration.ofSeconds(10))));
     }
 
     CompletableFuture<Boolean> changeKey() {

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
-import dev.liveset.VmId;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.Setting;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -182,7 +182,7 @@ class CommandAnswersTest extends SmallPool {
         pass(20);
         Member member = pool.member("h2");
         List<JournalEvent> before = member.journal().history();
-        long table = member.status().orElseThrow().table().sequence();
+        long table = MemberAccess.of(member).status().orElseThrow().table().sequence();
 
         List.<Supplier<CompletableFuture<CommandResult>>>of(
                         () -> operations().protect(db(64).build()),
@@ -206,28 +206,19 @@ class CommandAnswersTest extends SmallPool {
         pass(5);
 
         assertEquals(before, member.journal().history());
-        assertEquals(table, member.status().orElseThrow().table().sequence());
+        assertEquals(table, MemberAccess.of(member).status().orElseThrow().table().sequence());
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void shouldKeepAWarningFromTheCallsOfEarlierReleases() {
+    void shouldGiveAWarningToTheCallerAndTheJournal() {
         run(db(6000), "h3");
         run(VmSpec.builder(new UUID(8, 1), "a").memoryMib(6000), "h1");
         done(operations().add(WEB, "web", 7000, Map.of()));
         done(operations().tolerate(1));
 
-        assertEquals(
-                CommandResult.OK,
-                pool.await(pool.member("h2").orders().start(VmId.of(WEB)).done()));
+        assertTrue(done(operations().start(WEB).done()).sentence().contains("its target is 1"));
         assertTrue(pool.journal().history(WEB).stream()
                 .anyMatch(event -> event.message().contains("its target is 1")));
-        done(operations().stop(WEB).done());
-        assertEquals(
-                CommandResult.OK,
-                pool.await(pool.member("h2").host().orders().start(VmId.of(WEB)).done()));
-        done(operations().stop(WEB).done());
-        assertTrue(done(operations().start(WEB).done()).sentence().contains("its target is 1"));
     }
 
     @Test

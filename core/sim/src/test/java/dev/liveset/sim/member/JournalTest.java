@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
-import dev.liveset.VmId;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.member.Failover;
 import dev.liveset.member.JournalEvent;
@@ -15,12 +13,11 @@ import dev.liveset.member.JournalEvent.CommandEvent;
 import dev.liveset.member.JournalEvent.ProblemEvent;
 import dev.liveset.member.JournalListener;
 import dev.liveset.member.Member;
+import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSetting;
-import dev.liveset.recovery.VmSpec;
-import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.HostBuilder;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;
@@ -120,15 +117,15 @@ class JournalTest {
     @Test
     void shouldRecordTheLifeOfAVm() {
         UUID vm = pool.startVm("db", follower().name());
-        PoolOrders orders = master().member().orders();
+        PoolOperations operations = master().member().operations();
         pass(2);
         pool.play("halt-vm 1");
         pass(20);
-        pool.await(orders.move(VmId.of(vm), HostId.of(master().id())).done());
+        pool.await(operations.migrate(vm, master().id()).done());
         pass(2);
-        pool.await(orders.stop(VmId.of(vm)).done());
+        pool.await(operations.stop(vm).done());
         pass(2);
-        pool.await(orders.remove(VmId.of(vm)));
+        pool.await(operations.remove(vm));
 
         assertHostsAgree();
         assertEquals(
@@ -163,15 +160,11 @@ class JournalTest {
         Member alice = follower().member().as("alice");
         pass(1);
         master().member().journal().addListener(heard::add);
-        VmSpec unprotected = VmSpec.builder(VmId.of(vm), "payroll")
-                .memoryMib(1)
-                .protection(VmRecord.Protection.UNPROTECTED)
-                .build();
 
         List<CommandResult> results = List.of(
-                pool.await(alice.orders().edit(unprotected, Set.of(VmSetting.PROTECTION))),
-                pool.await(alice.orders().remove(VmId.of(vm))),
-                pool.await(alice.orders().enableHa(false)));
+                pool.await(alice.operations().update(vm, values -> values.protection(VmRecord.Protection.UNPROTECTED))),
+                pool.await(alice.operations().remove(vm)),
+                pool.await(alice.operations().enableHa(false)));
 
         assertHostsAgree();
         List<CommandEvent> commands = heard.stream()
@@ -213,7 +206,7 @@ class JournalTest {
     @Test
     void shouldKeepAProblemOpenWhileTheStatefileIsLost() {
         pool.startVm("db", "h1");
-        pool.await(master().member().orders().tolerateRack(true));
+        pool.await(master().member().operations().setPool("tolerate-rack", "yes"));
         pass(20);
         pool.journal().addListener(heard::add);
 
@@ -284,7 +277,7 @@ class JournalTest {
     void shouldServeEveryListenerUntilItIsRemoved() {
         List<PoolEvent> first = new ArrayList<>();
         List<PoolEvent> second = new ArrayList<>();
-        pool.eachHost((host, member) -> member.listener(first::add).listener(second::add));
+        pool.eachHost((host, member) -> member.customize(agent -> HostBuilder.of(agent).observer(first::add).observer(second::add)));
         pass(2);
         List<Runnable> executor = new ArrayList<>();
         List<JournalEvent> later = new ArrayList<>();
@@ -292,10 +285,10 @@ class JournalTest {
         pool.journal().addListener(listener);
         pool.journal().addListener(later::add, executor::add);
 
-        pool.await(pool.member("h2").orders().tolerate(1));
+        pool.await(pool.member("h2").operations().tolerate(1));
         pass(1);
         assertTrue(pool.journal().removeListener(listener));
-        pool.await(pool.member("h2").orders().tolerate(0));
+        pool.await(pool.member("h2").operations().tolerate(0));
         pass(1);
 
         assertEquals(List.of(1, 0, 1), List.of(heard.size(), later.size(), executor.size()));

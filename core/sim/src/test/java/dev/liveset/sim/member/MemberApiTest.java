@@ -8,20 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.member.Member;
+import dev.liveset.member.PoolOperations;
+import dev.liveset.member.support.MemberAccess;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSetting;
 import dev.liveset.recovery.VmSpec;
-import dev.liveset.runtime.LivesetHost;
-import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.HostRuntime;
 import dev.liveset.runtime.Scheduler;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
@@ -41,7 +39,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application calls on its {@link Member}, in virtual time and under the simulator's checkers. */
-@SuppressWarnings("deprecation") // Released methods must keep working.
 class MemberApiTest {
     private final TestPool pool = TestPool.of(3);
     private final List<Fate> losses = new ArrayList<>();
@@ -84,27 +81,25 @@ class MemberApiTest {
     void shouldEditOnlyTheNamedSettingAndRemoveOnlyAStoppedVm() {
         VmId vm = VmId.of(pool.startVm("db1", "h2"));
         Member member = pool.member("h1");
-        PoolOrders orders = member.orders();
-        VmSpec values =
-                new VmSpec(vm, "other", 64, VmRecord.Protection.RESTART, 7, Duration.ZERO, Set.of(), 0, false, false);
-        done(orders.edit(values, Set.of(VmSetting.ORDER)));
+        PoolOperations operations = member.operations();
+        done(operations.update(vm.uuid(), values -> values.order(7)));
         pool.run(Duration.ofSeconds(5));
-        VmSpec edited = VmSpec.of(member.host().status().table().find(vm), member.config());
+        VmSpec edited = VmSpec.of(MemberAccess.of(member).host().status().table().find(vm), member.config());
         assertEquals(List.of("db1", 1024L, 7), List.of(edited.name(), edited.memoryMib(), edited.order()));
 
-        assertEquals(CommandResult.Status.REFUSED, pool.await(orders.remove(vm)).status());
-        done(orders.stop(vm).done());
-        done(orders.remove(vm));
+        assertEquals(CommandResult.Status.REFUSED, pool.await(operations.remove(vm.uuid())).status());
+        done(operations.stop(vm.uuid()).done());
+        done(operations.remove(vm.uuid()));
         pool.run(Duration.ofSeconds(5));
-        assertNull(member.host().status().table().find(vm));
+        assertNull(MemberAccess.of(member).host().status().table().find(vm));
     }
 
     @Test
     void shouldStopAllVmsAndStartThemAgain() {
         UUID vm = pool.startVm("db1", "h2");
-        done(pool.member("h3").orders().poolOff());
+        done(pool.member("h3").operations().poolOff());
         pool.runUntil(() -> pool.hostOf(vm).isEmpty()).play("30 expect-no-vm 1");
-        done(pool.member("h1").orders().poolOn());
+        done(pool.member("h1").operations().poolOn());
         pool.runUntil(() -> pool.hostOf(vm).isPresent()).play("expect-starts 1 2");
     }
 
@@ -112,11 +107,11 @@ class MemberApiTest {
     void shouldReturnFromMaintenanceInTheSameProcess() {
         UUID vm = pool.startVm("db1", "h3");
         Member third = pool.member("h3");
-        done(pool.member("h1").orders().maintenance(HostId.of(id("h3"))));
+        done(pool.member("h1").operations().beginMaintenance(id("h3")));
         pool.play("120 expect-online 110", "120 expect-vm-among 1 110");
         assertTrue(third.problem().orElseThrow().contains("maintenance"), third.problem()::toString);
 
-        done(pool.member("h1").orders().hostOn(HostId.of(id("h3"))));
+        done(pool.member("h1").operations().endMaintenance(id("h3")));
         pool.runUntil(() -> third.live().size() == 3).play("expect-died none");
         assertTrue(pool.hostOf(vm).isPresent());
     }
@@ -125,7 +120,7 @@ class MemberApiTest {
     void shouldEndWhenItsHostLeavesForAReboot() {
         pool.startVm("db1", "h3");
         Member third = pool.member("h3");
-        done(pool.member("h1").orders().leaveForReboot(HostId.of(id("h3"))));
+        pool.await(pool.member("h1").leaveForReboot(id("h3")));
         pool.await(third.ended());
         pool.play("30 expect-online 110", "30 expect-vm-among 1 110", "30 expect-died none");
     }
@@ -146,9 +141,8 @@ class MemberApiTest {
         pool.play("disarm h3", "5 power-off h3", "90 expect-no-vm 1");
         Member member = pool.member("h1");
         assertEquals(Fate.Kind.SILENT_BUT_UNARMED, member.fate(id("h3")).kind());
-        assertFalse(member.host().why(VmId.of(vm)).isEmpty()
-                && pool.member("h2").host().why(VmId.of(vm)).isEmpty());
-        done(member.orders().confirmOff(HostId.of(id("h3"))));
+        assertTrue(pool.await(member.view()).vm(vm).orElseThrow().whyNotRunning().isPresent());
+        done(member.operations().confirmOff(id("h3")));
         pool.runUntil(() -> pool.hostOf(vm).isPresent());
     }
 
@@ -192,7 +186,7 @@ class MemberApiTest {
         String refusal = failure(member.eject(id("h3")));
         assertTrue(refusal.startsWith("Host h3 ") && refusal.contains("is off, confirm that"), refusal);
 
-        done(member.orders().confirmOff(HostId.of(id("h3"))));
+        done(member.operations().confirmOff(id("h3")));
         pool.await(member.eject(id("h3")));
         pool.runUntil(() -> member.fate(id("h3"), incarnation).isFenced(), Duration.ofSeconds(10));
     }
@@ -243,10 +237,10 @@ class MemberApiTest {
     @Test
     void shouldReportAndMeasureThroughTheCurrentAgent() {
         pool.run(Duration.ofSeconds(10));
-        LivesetHost agent = pool.member("h2").host();
-        assertEquals(3, pool.await(agent.report()).hosts().size());
-        assertTrue(agent.figures().statefile().maxMillis() >= 0);
-        assertEquals(-1, agent.figures().statefile().maxMillis(), "reading resets the maximum");
+        HostRuntime agent = MemberAccess.of(pool.member("h2")).host();
+        assertEquals(3, pool.await(agent.requests().report()).hosts().size());
+        assertTrue(agent.figures("").statefile().maxMillis() >= 0);
+        assertEquals(-1, agent.figures("").statefile().maxMillis(), "reading resets the maximum");
         assertTrue(agent.times().of(MeasuredTimes.Kind.PAUSE).count() > 0);
     }
 
@@ -255,7 +249,7 @@ class MemberApiTest {
         pool.eachHost((host, member) ->
                 member.customize(agent -> agent.asksForMaster(host.name().equals("h3"))));
 
-        done(pool.member("h3").host().yieldMaster(Duration.ofSeconds(20)));
+        done(MemberAccess.of(pool.member("h3")).host().requests().yieldMaster(Duration.ofSeconds(20)));
 
         pool.play("18 expect-no-master", "25 expect-master h3");
     }

@@ -11,6 +11,7 @@ import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.VmView;
+import dev.liveset.runtime.HostBuilder;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;
@@ -126,7 +127,7 @@ class PoolViewTest {
     void storageThatReturnsBeforeADeadHostIsRemovedIsReportedOnce() {
         List<Boolean> access = new ArrayList<>(List.of(true));
         pool.eachHost((host, member) -> member.vms(host.hypervisor(), 4096)
-                .customize(agent -> agent.listener(event -> {
+                .customize(agent -> HostBuilder.of(agent).observer(event -> {
                     if (host.name().equals("h2")
                             && event instanceof PoolEvent.StatusChanged changed
                             && changed.status().statefileAccess() != access.get(access.size() - 1)) {

@@ -2,6 +2,7 @@ package dev.liveset.sim.years;
 
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.member.Problem;
+import dev.liveset.runtime.HostBuilder;
 import dev.liveset.sim.RealRuns;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
@@ -165,7 +166,7 @@ final class Year {
                 .migrateLive(migration)
                 .eachHost((host, member) -> member.vms(
                                 new SiteHypervisor(host.hypervisor(), site, faults.locked()), Moment.HOST_GIB * 1024L)
-                        .customize(agent -> agent.listener(this::onEvent))
+                        .customize(agent -> HostBuilder.of(agent).observer(this::onEvent))
                         .journalListener(event -> {
                             judge.onEvent(host, event);
                             balance.onEvent(event);

@@ -1,6 +1,5 @@
 package org.example.stack.modules;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ModulesTest {
@@ -40,7 +40,7 @@ class ModulesTest {
         try (TestPool pool = TestPool.of(2)) {
             pool.eachHost((host, member) -> member.statefiles(
                             place -> new MonitoredDisk(host.openDisk(place), degraded::get))
-                    .customize(agent -> agent.listener(event -> events.add(event.toString()))));
+                    .customize(agent -> agent.listener(events::add)));
             pool.start();
             degraded.set(true);
             pool.run(Duration.ofSeconds(2));

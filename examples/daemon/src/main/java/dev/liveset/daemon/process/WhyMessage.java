@@ -3,7 +3,7 @@ package dev.liveset.daemon.process;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.output.Message;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostRuntime;
 import dev.liveset.runtime.ToldVerdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ final class WhyMessage {
     private WhyMessage() {}
 
     /** The verdicts since a wall-clock time, the oldest first. Each field has the reporting host, code and words. */
-    static Message of(Message question, LivesetHost host, PoolConfig pool) {
+    static Message of(Message question, HostRuntime host, PoolConfig pool) {
         HostId about = pool.host((int) question.number("host")).id();
         List<Object> fields = new ArrayList<>(List.of("id", question.text("id"), "status", "DONE"));
         List<ToldVerdict> newestFirst = host.why(about);

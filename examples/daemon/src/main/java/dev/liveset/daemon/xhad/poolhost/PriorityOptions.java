@@ -2,7 +2,7 @@ package dev.liveset.daemon.xhad.poolhost;
 
 import dev.liveset.io.BootClock;
 import dev.liveset.io.ProcessCare;
-import dev.liveset.runtime.LivesetHost;
+import dev.liveset.runtime.HostBuilder;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -18,7 +18,7 @@ public final class PriorityOptions {
     private boolean undisturbed;
 
     /** Applies the options to this process and to the host that is built. */
-    public LivesetHost.Builder apply(LivesetHost.Builder host) {
+    public HostBuilder apply(HostBuilder host) {
         host.clock(new BootClock());
         if (undisturbed) {
             report(ProcessCare.keepMemory());

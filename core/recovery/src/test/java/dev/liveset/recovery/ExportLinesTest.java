@@ -12,6 +12,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord.Protection;
+import dev.liveset.recovery.settings.ExportLines;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a VM is, and the list of all VMs as text. */
-@SuppressWarnings("deprecation") // Released methods must keep working.
-class VmListTest {
+class ExportLinesTest {
     private static final PoolConfig POOL = new PoolConfig(
             "P",
             new Generation("a".repeat(32)),
@@ -47,10 +47,10 @@ class VmListTest {
                 .haltedStaysDown(true)
                 .build();
         VmRecord runs = special.record(POOL).withDesired(true).withAssignment(new Permit(1, 1, 0, 1));
-        String text = VmList.write(new PoolTable(1, 1, true, 1, List.of(), List.of(plain.record(POOL), runs)), POOL);
+        String text = ExportLines.HEADING + ExportLines.write(plain.record(POOL), POOL) + "\nhost alpha rack=a\n" + ExportLines.write(runs, POOL);
 
-        List<VmList.Entry> read = VmList.read(text.lines().toList(), POOL);
-        assertEquals(List.of(new VmList.Entry(plain, false), new VmList.Entry(special, true)), read);
+        List<ExportLines.Entry> read = ExportLines.read(text.lines().toList(), POOL);
+        assertEquals(List.of(new ExportLines.Entry(plain, false), new ExportLines.Entry(special, true)), read);
         assertEquals(special, VmSpec.of(runs, POOL));
         assertEquals(0b011, special.record(POOL).allowedHosts());
         assertEquals(List.of(POOL.idOf(0), POOL.idOf(2)), POOL.idsOf(0b101));
@@ -70,9 +70,9 @@ class VmListTest {
         VmRecord cleared = VmSpec.of(onRemoved, smaller).record(smaller);
         assertEquals(0, cleared.allowedHosts());
         assertEquals(VmSpec.NO_HOST, VmSpec.of(cleared, smaller).allowedHosts());
-        String text = VmList.write(new PoolTable(1, 1, true, 1, List.of(), List.of(cleared)), smaller);
+        String text = ExportLines.write(cleared, smaller);
         assertEquals(
-                cleared, VmList.read(text.lines().toList(), smaller).get(0).vm().record(smaller));
+                cleared, ExportLines.read(text.lines().toList(), smaller).get(0).vm().record(smaller));
     }
 
     @Test
@@ -80,8 +80,8 @@ class VmListTest {
         String vm = new VmId(1, 1) + " memory=5 ";
         assertEquals(
                 Duration.ofDays(24),
-                VmList.readLine(vm + "delay=2073600000 name=web", POOL).vm().startDelay());
-        assertThrows(LivesetException.class, () -> VmList.readLine(vm + "order=4294967297 name=web", POOL));
+                ExportLines.readLine(vm + "delay=2073600000 name=web", POOL).vm().startDelay());
+        assertThrows(LivesetException.class, () -> ExportLines.readLine(vm + "order=4294967297 name=web", POOL));
     }
 
     @Test
@@ -110,7 +110,7 @@ class VmListTest {
                 "write a backslash twice");
         mistakes.forEach((line, expected) -> {
             LivesetException refused =
-                    assertThrows(LivesetException.class, () -> VmList.read(List.of("# VMs", "", line), POOL), line);
+                    assertThrows(LivesetException.class, () -> ExportLines.read(List.of("# VMs", "", line), POOL), line);
             assertTrue(refused.getMessage().startsWith("Line 3 "), refused::getMessage);
             assertTrue(refused.getMessage().contains(expected), refused::getMessage);
         });
@@ -123,11 +123,7 @@ class VmListTest {
                 .prefer(Set.of(POOL.idOf(0), POOL.idOf(1)), true)
                 .attribute(Attribute.TOGETHER, "4")
                 .build();
-        Attributes rack = Attributes.NONE.with(Attribute.RACK, "Süd-1");
-        Attributes target = Attributes.NONE.with(Attribute.TOLERATE_RACK, true);
-        PoolTable table = new PoolTable(
-                1, 1, true, 1, List.of(), List.of(web.record(POOL)), false, PoolIntent.NONE, target, List.of(rack));
-        List<String> lines = VmList.write(table, POOL).lines().toList();
+        List<String> lines = List.of(ExportLines.write(web.record(POOL), POOL));
         PoolConfig other = new PoolConfig(
                 "P",
                 POOL.generation(),
@@ -137,14 +133,6 @@ class VmListTest {
 
         assertEquals(
                 "failback=yes prefer=0,2 together=4",
-                VmList.read(lines, other).get(0).vm().record(other).attributes().text());
-        assertEquals(
-                List.of(PoolCommand.editHost(2, rack), PoolCommand.editPool(target)),
-                lines.stream()
-                        .flatMap(line -> VmList.readSettings(line, other).stream())
-                        .toList());
-        for (String bad : List.of("host alpha rack=a,b", "host delta rack=a", "host alpha rack", "pool rack=a")) {
-            assertThrows(LivesetException.class, () -> VmList.readSettings(bad, POOL), bad);
-        }
+                ExportLines.read(lines, other).get(0).vm().record(other).attributes().text());
     }
 }
