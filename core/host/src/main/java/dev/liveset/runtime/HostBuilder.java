@@ -20,6 +20,7 @@ import dev.liveset.recovery.Hypervisor;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.calls.NoOpHypervisor;
 import dev.liveset.runtime.support.EventText;
+import dev.liveset.runtime.support.KeptDisks;
 import dev.liveset.statefile.StatefileVdi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -67,6 +68,8 @@ public final class HostBuilder extends LivesetHost.Builder {
     private Path resumeDirectory;
     /** Null if the pool's configuration cannot change while this host runs. */
     private Consumer<PoolConfig> nextPool;
+
+    private KeptDisks keptDisks;
 
     private Consumer<PoolConfig> dryRun = next -> {};
     private final List<PoolListener> listeners = new ArrayList<>();
@@ -205,6 +208,13 @@ public final class HostBuilder extends LivesetHost.Builder {
      */
     public HostBuilder changes(Consumer<PoolConfig> port) {
         nextPool = Objects.requireNonNull(port, "port");
+        return this;
+    }
+
+    /** Lets this host take its disks over from the last agent, and leave them open for the next one. */
+    @SuppressWarnings("exports")
+    public HostBuilder keepDisksIn(KeptDisks kept) {
+        keptDisks = kept;
         return this;
     }
 
@@ -477,7 +487,8 @@ public final class HostBuilder extends LivesetHost.Builder {
                 stateDirectory,
                 resumeDirectory,
                 nextPool,
-                dryRun,
+ keptDisks,
+ dryRun,
                 new PoolListeners(List.copyOf(listeners)),
                 keys,
                 planner,

@@ -17,7 +17,6 @@ import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.fate.FateAnswers;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.support.EventQueue;
-import dev.liveset.runtime.support.KeptDisks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,8 +113,8 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
             futures.released();
             return futures.started();
         }
-        if (spec.nextPool() instanceof KeptDisks kept) {
-            disks.keepIn(kept);
+        if (spec.keptDisks() != null) {
+            disks.keepIn(spec.keptDisks());
         }
         if (ownThread) {
             AgentRunner.start(name, this::prepareThread, assembly.duty, assembly::takeApart);

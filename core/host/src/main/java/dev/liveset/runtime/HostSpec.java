@@ -14,6 +14,7 @@ import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.support.HostPorts;
+import dev.liveset.runtime.support.KeptDisks;
 import dev.liveset.statefile.StatefileVdi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ record HostSpec(
         Path stateDirectory,
         Path resumeDirectory,
         Consumer<PoolConfig> nextPool,
+        KeptDisks keptDisks,
         Consumer<PoolConfig> dryRun,
         PoolListeners listener,
         PoolKeys keys,
@@ -75,6 +77,6 @@ record HostSpec(
         HostRecorder.Mode recorder) {
     /** The settings that the disks and configuration changes need. */
     HostPorts ports() {
-        return new HostPorts(pool, self, keys, clock, statefile, disks, heartbeat, watchdog, nextPool, dryRun);
+        return new HostPorts(pool, self, keys, clock, statefile, disks, heartbeat, watchdog, nextPool, keptDisks, dryRun);
     }
 }

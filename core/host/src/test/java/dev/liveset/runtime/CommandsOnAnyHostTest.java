@@ -15,6 +15,8 @@ import dev.liveset.agent.Command;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.recovery.Attribute;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -22,6 +24,7 @@ import dev.liveset.recovery.PoolCommand;
 import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.runtime.commands.VmGoal;
 import dev.liveset.runtime.verdicts.VerdictStoreTest;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -221,45 +224,42 @@ class CommandsOnAnyHostTest {
         }
         int master = hosts.get(0).status().master();
         int member = (master + 1) % HOSTS;
-        PoolOrders orders = PoolOrders.via(() -> hosts.get(member));
         VmId db = new VmId(2, 1);
-        HostId last = pool.idOf((master + 2) % HOSTS);
+        int last = (master + 2) % HOSTS;
         assertEquals(
                 CommandResult.OK,
-                get(orders.define(VmSpec.builder(db, "db").memoryMib(64).build())));
+                get(submit(member, new PoolCommand.DefineVm(VmSpec.builder(db, "db").memoryMib(64).build().record(pool)))));
 
-        assertEquals(CommandResult.OK, get(orders.setRack(last, "a")));
-        assertEquals(CommandResult.OK, get(orders.tolerateRack(true)));
+        assertEquals(CommandResult.OK, get(submit(member, PoolCommand.editHost(last, Attributes.NONE.with(Attribute.RACK, "a")))));
 
-        VmOrder start = orders.start(db, last);
-        assertEquals(CommandResult.OK, get(start.written()));
-        assertEquals(CommandResult.OK, get(start.done(LIMIT)));
-        assertEquals(Set.of(db), vms.get(pool.indexOf(last)).running());
+        VmGoal running = new VmGoal(db, VmGoal.Kind.RUNNING);
+        assertEquals(CommandResult.OK, carryOut(member, new PoolCommand.StartVm(db, last), running, LIMIT));
+        assertEquals(Set.of(db), vms.get(last).running());
         assertEquals(
                 "rack=a",
                 hosts.get(member)
                         .status()
                         .table()
-                        .hostAttributes(pool.indexOf(last))
+                        .hostAttributes(last)
                         .text());
         assertEquals(3, questions.get(), "it runs for the pool when it is ready");
 
-        assertEquals(CommandResult.OK, get(orders.move(db, pool.idOf(member)).done(LIMIT)));
+        assertEquals(CommandResult.OK, carryOut(member, new PoolCommand.MoveVm(db, member), VmGoal.moved(db, member, hosts.get(member).status()), LIMIT));
         assertEquals(Set.of(db), vms.get(member).running());
-        assertEquals(Set.of(), vms.get(pool.indexOf(last)).running());
+        assertEquals(Set.of(), vms.get(last).running());
 
-        assertEquals(CommandResult.OK, get(orders.stop(db).done(LIMIT)));
+        assertEquals(CommandResult.OK, carryOut(member, new PoolCommand.ShutdownVm(db), VmGoal.afterStop(db, VmGoal.Kind.STOPPED, hosts.get(member).status()), LIMIT));
         assertEquals(Set.of(), vms.get(member).running());
 
         vms.forEach(host -> host.isBroken = true);
-        CommandResult late = get(orders.start(db).done(Duration.ofSeconds(6)));
+        CommandResult late = carryOut(member, new PoolCommand.StartVm(db, -1), running, Duration.ofSeconds(6));
         assertEquals(CommandResult.Status.UNKNOWN, late.status());
         assertTrue(late.sentence().contains("VM db does not run yet: "), late::sentence);
-        CommandResult stopped = get(orders.stop(db).done(LIMIT));
+        CommandResult stopped = carryOut(member, new PoolCommand.ShutdownVm(db), VmGoal.afterStop(db, VmGoal.Kind.STOPPED, hosts.get(member).status()), LIMIT);
         assertEquals(CommandResult.OK, stopped, stopped::sentence);
         assertEquals(
                 CommandResult.Status.REFUSED,
-                get(orders.start(new VmId(2, 2)).done(LIMIT)).status());
+                get(submit(member, new PoolCommand.StartVm(new VmId(2, 2), -1))).status());
     }
 
     @Test
@@ -269,6 +269,12 @@ class CommandsOnAnyHostTest {
                 get(hosts.get(0).requests().submit(new Command.ForPool(new PoolCommand.EnableHa(true)), Duration.ofMillis(300)));
         assertEquals(CommandResult.Status.NOT_MASTER, alone.status());
         assertFalse(start.isDone(), "it still looks for the others");
+    }
+
+    private CommandResult carryOut(int host, PoolCommand order, VmGoal goal, Duration limit) throws Exception {
+        long known = hosts.get(host).status().table().sequence();
+        assertEquals(CommandResult.OK, get(submit(host, order)));
+        return get(hosts.get(host).requests().await(goal, known, limit.toNanos()));
     }
 
     private CompletableFuture<CommandResult> submit(int host, PoolCommand order) {

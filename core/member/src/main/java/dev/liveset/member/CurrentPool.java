@@ -81,10 +81,6 @@ final class CurrentPool {
         return place;
     }
 
-    HostId idOf(UUID host) {
-        return config().idOf(placeOf(host));
-    }
-
     private <T> T require(T value) {
         if (value == null) {
             throw new LivesetException(

@@ -3,7 +3,6 @@ package dev.liveset.member;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
-import dev.liveset.VmId;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.answers.Unchanged;
 import dev.liveset.member.journal.JournalEntry;
@@ -12,10 +11,10 @@ import dev.liveset.member.supervisor.PendingCommands;
 import dev.liveset.member.supervisor.PoolEditor;
 import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.Tasks;
+import dev.liveset.member.support.TrackedOrder;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
-import dev.liveset.runtime.HostRuntime;
-import dev.liveset.runtime.PoolOrders;
+import dev.liveset.runtime.commands.VmGoal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +23,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,82 +64,45 @@ final class RecordedCommands {
         return new RecordedCommands(commands, editor, keeper, supervisor, world, refusals, other);
     }
 
-    /** Completes when the command is durable. */
-    CompletableFuture<CommandResult> submit(PoolCommand command) {
-        return submit(command, commands::submit, RecordedCommands::shown);
+    /** Completes when the command is durable. This member's view may not show it yet. */
+    CompletableFuture<CommandResult> submitUntilDurable(PoolCommand command) {
+        return submit(command, commands::submitUntilDurable);
     }
 
     /** Completes when this member has read the command's effect. */
-    CompletableFuture<CommandResult> submitAndRead(PoolCommand command) {
-        return submit(command, commands::submitAndRead, RecordedCommands::shown);
+    CompletableFuture<CommandResult> submitUntilRead(PoolCommand command) {
+        return submit(command, commands::submitUntilRead);
     }
 
-    /** Like {@link #submitAndRead}, for a note that is written too often for the journal. */
+    /** Like {@link #submitUntilRead}, for a note that is written too often for the journal. */
     CompletableFuture<CommandResult> submitNote(PoolCommand command) {
-        return new Tasks(world).publish(commands.submitAndRead(command).thenApply(RecordedCommands::shown));
+        return new Tasks(world).publish(commands.submitUntilRead(command));
     }
 
-    private static CommandResult shown(CommandResult result) {
-        return isUnchanged(result) ? CommandResult.OK : result;
+    /**
+     * Follows a VM until it has reached a goal, or the watch finds it stuck.
+     *
+     * @param give gives the commands, and completes when the last one is durable
+     */
+    TrackedOrder track(VmGoal goal, OrderWatch watch, Supplier<CompletableFuture<CommandResult>> give) {
+        long known = commands.knownTable();
+        CompletableFuture<CommandResult> written = give.get();
+        return new TrackedOrder(
+                written,
+                (limit, mayEndEarly) -> watch.follow(
+                        goal.vm(),
+                        part -> commands.await(goal, written.join(), known, part),
+                        limit,
+                        verdict -> mayEndEarly || verdict.status() == CommandResult.Status.REFUSED));
     }
 
     private static boolean isUnchanged(CommandResult result) {
         return Unchanged.sequenceIn(result.sentence()) > 0;
     }
 
-    /** Returns the route of {@link PoolOperations}, which keeps warnings and lets the watch end a wait. */
-    PoolOrders.Route untilRead(OrderWatch watch) {
-        return new Route() {
-            @Override
-            public CompletableFuture<CommandResult> submit(PoolCommand command) {
-                return RecordedCommands.this.submit(command, commands::submitAndRead, UnaryOperator.identity());
-            }
-
-            @Override
-            public CommandResult show(CommandResult result) {
-                return shown(result);
-            }
-
-            @Override
-            public CompletableFuture<CommandResult> await(
-                    VmId vm, BiFunction<HostRuntime, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-                return watch.follow(vm, part -> await(wait, part), limit, verdict -> true);
-            }
-
-            @Override
-            public CompletableFuture<CommandResult> awaitInFull(
-                    VmId vm, BiFunction<HostRuntime, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-                return watch.follow(
-                        vm,
-                        part -> await(wait, part),
-                        limit,
-                        verdict -> verdict.status() == CommandResult.Status.REFUSED);
-            }
-        };
-    }
-
-    private class Route implements PoolOrders.Route {
-        @Override
-        public HostRuntime host() {
-            return commands.host();
-        }
-
-        @Override
-        public CompletableFuture<CommandResult> submit(PoolCommand command) {
-            return RecordedCommands.this.submit(command, commands::submit, UnaryOperator.identity());
-        }
-
-        @Override
-        public CompletableFuture<CommandResult> await(
-                BiFunction<HostRuntime, Duration, CompletableFuture<CommandResult>> wait, Duration limit) {
-            return commands.await(wait, limit);
-        }
-    }
-
     private CompletableFuture<CommandResult> submit(
             PoolCommand command,
-            Function<PoolCommand, CompletableFuture<CommandResult>> way,
-            UnaryOperator<CommandResult> show) {
+            Function<PoolCommand, CompletableFuture<CommandResult>> way) {
         PoolStatus before = commands.host().status();
         CommandText text = new CommandText(supervisor.pool(), before, world.wallClockMillis());
         return follow(
@@ -149,8 +110,7 @@ final class RecordedCommands {
                 result -> !isUnchanged(result)
                         && !isRepeat(text.of(command), result)
                         && !followsMove(command, text, result),
-                way.apply(command),
-                show);
+                way.apply(command));
     }
 
     /** Records an accepted move as begun, and its outcome when it has one. Returns false for anything else. */
@@ -160,20 +120,9 @@ final class RecordedCommands {
         }
         JournalEntry given = text.of(command);
         record(given, JournalEvent.Type.COMMAND_BEGUN, ("Begun. " + accepted.sentence()).strip());
-        Route alreadyGiven = new Route() {
-            @Override
-            public CompletableFuture<CommandResult> submit(PoolCommand same) {
-                return CompletableFuture.completedFuture(accepted);
-            }
-
-            @Override
-            public CommandResult show(CommandResult result) {
-                return result;
-            }
-        };
-        var unused = PoolOrders.via(alreadyGiven)
-                .move(move.vm(), supervisor.pool().idOf(move.toHost()))
-                .done(MOVE_LIMIT)
+        VmGoal goal = VmGoal.moved(move.vm(), move.toHost(), commands.host().status());
+        var unused = commands.await(goal, accepted, commands.knownTable(), MOVE_LIMIT)
+                .thenApply(ended -> ended.equals(CommandResult.OK) ? accepted : ended)
                 // A move that went well has no sentence.
                 .thenCompose(outcome -> record(
                         given,
@@ -240,16 +189,14 @@ final class RecordedCommands {
                 given,
                 result -> hasBegun.get()
                         || result.status() != CommandResult.Status.DONE && !isRepeat(given.get(), result),
-                call,
-                UnaryOperator.identity());
+                call);
     }
 
     /** @param isWorthRecording decides by the result */
     private <T> CompletableFuture<T> follow(
             Supplier<JournalEntry> given,
             Predicate<CommandResult> isWorthRecording,
-            CompletableFuture<T> call,
-            UnaryOperator<T> show) {
+            CompletableFuture<T> call) {
         CompletableFuture<T> recorded = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterrupt) {
@@ -261,7 +208,7 @@ final class RecordedCommands {
                         ? record(given.get(), result)
                         : CompletableFuture.completedFuture(null))
                 .thenCompose(any -> call)
-                .thenApply(show);
+                ;
         // A timeout of the application's future withdraws the call too.
         var unused = recorded.whenComplete((value, failure) -> call.cancel(false));
         return new Tasks(world).publish(afterRecording, recorded);

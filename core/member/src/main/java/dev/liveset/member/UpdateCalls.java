@@ -100,7 +100,7 @@ final class UpdateCalls {
     }
 
     private boolean hasOneHost() {
-        return pool instanceof Member || pool.operations().isClientOfOneHost();
+        return pool instanceof Member || UpdateNotes.of(pool.operations()).hasOneHost();
     }
 
     private boolean isOwnAndOut(PoolView view) {

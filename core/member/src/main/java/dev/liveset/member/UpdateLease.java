@@ -45,7 +45,7 @@ final class UpdateLease {
                     0,
                     0,
                     0);
-            calls.command(() -> calls.pool.operations().noteUpdate(over)).orThrow();
+            calls.command(() -> UpdateNotes.of(calls.pool.operations()).noteUpdate(over)).orThrow();
         }
     }
 
@@ -62,7 +62,7 @@ final class UpdateLease {
         renew(note);
         String why;
         try {
-            CommandResult result = calls.command(() -> calls.pool.operations().noteUpdate(note));
+            CommandResult result = calls.command(() -> UpdateNotes.of(calls.pool.operations()).noteUpdate(note));
             why = result.status() == CommandResult.Status.DONE ? "" : result.sentence();
         } catch (LivesetException e) {
             why = e.getMessage();
@@ -103,7 +103,7 @@ final class UpdateLease {
 
     private CompletableFuture<CommandResult> send(UpdateNote note) {
         try {
-            return calls.pool.operations().noteUpdate(note);
+            return UpdateNotes.of(calls.pool.operations()).noteUpdate(note);
         } catch (LivesetException e) {
             return CompletableFuture.completedFuture(CommandResult.refused(e.getMessage()));
         }

@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
  * @param disks opens a disk by name; null if the host has one fixed disk
  * @param watchdog null in shadow mode
  * @param nextPool receives the next configuration; null if the host takes no part in changes
+ * @param keptDisks null if no agent takes the disks over
  * @param dryRun the embedder's own check of the next configuration
  */
 public record HostPorts(
@@ -29,4 +30,5 @@ public record HostPorts(
         HeartbeatChannel heartbeat,
         Watchdog watchdog,
         Consumer<PoolConfig> nextPool,
+        KeptDisks keptDisks,
         Consumer<PoolConfig> dryRun) {}

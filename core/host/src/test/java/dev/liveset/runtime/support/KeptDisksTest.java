@@ -10,7 +10,7 @@ class KeptDisksTest {
     @Test
     void shouldCloseTheDisksOfEachAgentOnceWhenTheyAreReplaced() {
         List<String> closed = new ArrayList<>();
-        KeptDisks kept = new KeptDisks(next -> {});
+        KeptDisks kept = new KeptDisks();
 
         kept.keep(() -> closed.add("first"));
         assertEquals(List.of(), closed);

@@ -3,6 +3,7 @@ package dev.liveset.daemon.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.answers.Refusal;
+import dev.liveset.member.support.TrackedOrder;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
@@ -13,7 +14,7 @@ class VmVerbsTest {
     private static CommandResult.Status waitAfter(String earlyAnswer) {
         CompletableFuture<CommandResult> done = CompletableFuture.completedFuture(CommandResult.OK);
         CommandResult early = new CommandResult(CommandResult.Status.UNKNOWN, earlyAnswer);
-        VmOrder order = VmOrder.of(done, limit -> done, limit -> CompletableFuture.completedFuture(early));
+        VmOrder order = new TrackedOrder(done, (limit, mayEndEarly) -> mayEndEarly ? CompletableFuture.completedFuture(early) : done);
         return VmVerbs.await(order, Duration.ofMinutes(3)).join().status();
     }
 
