@@ -186,7 +186,7 @@ public final class PoolSteps {
                         + " with withoutHost in a change of its own.";
             }
             if (next.host(host).isVacant() && !before.isVacant() && !HostSet.contains(out, host)) {
-                return Refusal.HOST_IN_POOL.of(before.name());
+                return Refusal.HOST_IN_POOL.of(before.name()).sentence();
             }
         }
         String taken = takenAddress(now, next);

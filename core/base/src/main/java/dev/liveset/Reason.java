@@ -2,7 +2,10 @@ package dev.liveset;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Why a call was not carried out. Branch on this, and show the sentence to people. Later releases may add reasons. */
+/**
+ * Why a call was not carried out, or what its result warns of. Branch on this, and show the sentence to people. Later
+ * releases may add reasons, at the end.
+ */
 @NullMarked
 public enum Reason {
     /** The call was carried out. */
@@ -19,10 +22,16 @@ public enum Reason {
     NO_ROOM,
     /** The pool would tolerate fewer failures than its target. */
     BREAKS_FAILOVER_PLAN,
-    /** Anything else, such as an invalid value, an error of the hypervisor, or the answer of an older master. */
+    /** Anything else, such as an invalid value or an error of the hypervisor. */
     OTHER,
     /** A client got no answer from any of its hosts. A result of {@code UNKNOWN} may still take effect. */
     UNREACHABLE,
     /** The VM's data may be outdated, as after a restore from a backup. Repair that, or start the VM anyway. */
-    OUTDATED_DATA
+    OUTDATED_DATA,
+    /** A warning: the guest has lost its power, instead of shutting down. */
+    POWER_CUT,
+    /** A warning: the source of a migration has failed, so the guest may have been restarted. */
+    SOURCE_FAILED,
+    /** A warning: the host is back, but some of its VMs stay on other hosts, or stay down. */
+    VMS_NOT_BACK
 }

@@ -2,7 +2,7 @@ package dev.liveset.answers;
 
 import dev.liveset.Reason;
 
-/** Builds the sentence of each refusal that has a {@link Reason}, and finds the reason in a sentence again. */
+/** The refusals that have a {@link Reason}. Hosts and clients of 0.7.0 search for these words, so they must not change. */
 public enum Refusal {
     POOL_BUSY(
             Reason.BUSY,
@@ -160,8 +160,8 @@ public enum Refusal {
         this.template = template;
     }
 
-    /** Returns the sentence with its blanks filled in. */
-    public String of(Object... values) {
+    /** Returns this refusal with the blanks of its sentence filled in. */
+    public Why of(Object... values) {
         String[] parts = template.split(BLANK, -1);
         if (values.length != parts.length - 1) {
             throw new IllegalArgumentException(this + " takes " + (parts.length - 1) + " values");
@@ -170,12 +170,12 @@ public enum Refusal {
         for (int at = 0; at < values.length; at++) {
             sentence.append(values[at]).append(parts[at + 1]);
         }
-        return sentence.toString();
+        return new Why(reason, sentence.toString());
     }
 
     /**
-     * Returns the reason of the refusal in a text, to which an operation of several steps may have added. The longest
-     * match counts, so that a VM's name cannot pass for a refusal.
+     * Finds the reason in an answer of release 0.7.0 or earlier, which has only words. The longest match counts,
+     * so that a VM's name cannot pass for a refusal.
      */
     public static Reason reasonIn(String text) {
         Refusal best = null;
@@ -187,7 +187,7 @@ public enum Refusal {
         return best == null ? Reason.OTHER : best.reason;
     }
 
-    private boolean isIn(String text) {
+    public boolean isIn(String text) {
         int at = 0;
         for (String part : template.split(BLANK, -1)) {
             at = text.indexOf(part, at);

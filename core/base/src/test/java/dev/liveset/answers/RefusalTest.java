@@ -12,12 +12,12 @@ class RefusalTest {
     @Test
     void shouldFindARefusalInALongerText() {
         assertEquals(
-                Reason.NO_ROOM, Refusal.reasonIn("db: " + Refusal.HOST_FULL.of("h1", "db", 64) + " 1 of 2 were done."));
+                Reason.NO_ROOM, Refusal.reasonIn("db: " + Refusal.HOST_FULL.of("h1", "db", 64).sentence() + " 1 of 2 were done."));
     }
 
     @Test
     void shouldNotTakeANameForARefusal() {
-        assertEquals(Reason.WRONG_STATE, Refusal.reasonIn(Refusal.NOT_SHUT_DOWN.of("The pool has no host x.")));
+        assertEquals(Reason.WRONG_STATE, Refusal.reasonIn(Refusal.NOT_SHUT_DOWN.of("The pool has no host x.").sentence()));
     }
 
     @Test
@@ -34,7 +34,7 @@ class RefusalTest {
         Object[] blanks =
                 Collections.nCopies(sentence.split("%s", -1).length - 1, "%s").toArray();
 
-        assertEquals(sentence, refusal.of(blanks));
+        assertEquals(new Why(reason, sentence), refusal.of(blanks));
         assertEquals(reason, Refusal.reasonIn(sentence));
     }
 }

@@ -1,6 +1,7 @@
 package dev.liveset.codec;
 
 import dev.liveset.Internal;
+import dev.liveset.Reason;
 import dev.liveset.recovery.PoolCommand;
 
 /**
@@ -15,6 +16,8 @@ import dev.liveset.recovery.PoolCommand;
  * @param order the command; null in an answer
  * @param state the command's outcome; null in a command
  * @param sentence the explanation in an answer; may be empty
+ * @param reason the reason or the warning in an answer
+ * @param unchangedIn see {@code CommandResult.unchanged}, or 0
  * @hidden
  */
 @Internal
@@ -26,7 +29,9 @@ public record OrderMessage(
         OrderTicket ticket,
         PoolCommand order,
         State state,
-        String sentence) {
+        String sentence,
+        Reason reason,
+        long unchangedIn) {
     /**
      * The outcome of a forwarded command. The ordinal is the number sent in the datagram.
      *
@@ -51,12 +56,12 @@ public record OrderMessage(
     /** Creates a message that carries a command. */
     public static OrderMessage order(
             int from, int to, long incarnation, long number, OrderTicket ticket, PoolCommand order) {
-        return new OrderMessage(from, to, incarnation, number, ticket, order, null, "");
+        return new OrderMessage(from, to, incarnation, number, ticket, order, null, "", Reason.NONE, 0);
     }
 
     /** Creates the answer to this command. */
     public OrderMessage answer(OrderTicket fresh, State became, String why) {
-        return new OrderMessage(to, from, incarnation, number, fresh, null, became, why);
+        return new OrderMessage(to, from, incarnation, number, fresh, null, became, why, Reason.NONE, 0);
     }
 
     public boolean isOrder() {

@@ -6,6 +6,7 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolState;
+import dev.liveset.Reason;
 import dev.liveset.StatefilePlace;
 import dev.liveset.TimingProof;
 import dev.liveset.TimingRelation;
@@ -71,7 +72,7 @@ final class StoredShapes {
     static {
         // The stored package of each class. A nested class follows its outer class.
         in("", Edition.class, Generation.class, HostConfig.class, HostId.class, PoolConfig.class, PoolState.class);
-        in("", StatefilePlace.class, TimingProof.class, TimingRelation.class, Timings.class, VmId.class);
+        in("", Reason.class, StatefilePlace.class, TimingProof.class, TimingRelation.class, Timings.class, VmId.class);
         in(
                 "",
                 field(TimingProof.class, "bounds").getType(),
@@ -105,6 +106,8 @@ final class StoredShapes {
         added(Claim.class, "arrived", false);
         added(Claim.class, "problem", Claim.Problem.NONE);
         added(Claim.class, "largerMib", 0);
+        added(CommandPacket.class, "reason", Reason.NONE);
+        added(CommandPacket.class, "unchangedIn", 0L);
         added(FormerMessages.CommandGiven.class, "untilNanos", null);
         added(FormerMessages.CommandGiven.class, "packet", null);
         added(FormerMessages.CommandGiven.class, "change", null);

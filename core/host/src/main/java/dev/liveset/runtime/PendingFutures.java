@@ -7,6 +7,7 @@ import dev.liveset.Phase;
 import dev.liveset.agent.LivesetReport;
 import dev.liveset.agent.PoolEvent;
 import dev.liveset.agent.PoolStatus;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandResult;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -255,7 +256,7 @@ final class PendingFutures {
     }
 
     static LivesetException notRunning() {
-        return new LivesetException(Code.INVALID_LOCALHOST_STATE, "The host does not run.");
+        return Refusal.AGENT_ENDED.of().failure(Code.INVALID_LOCALHOST_STATE);
     }
 
     /** Returns the message for a command or report that is refused because too many are pending. */

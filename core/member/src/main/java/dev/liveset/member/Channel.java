@@ -1,6 +1,7 @@
 package dev.liveset.member;
 
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.answers.Refusal;
 import dev.liveset.member.control.Line;
 import dev.liveset.member.control.Replies;
@@ -64,7 +65,7 @@ final class Channel {
                             ours.name(),
                             ours.name().equals(theirs.name())
                                     ? "another pool of that name. If the statefile was formatted again, create a new client."
-                                    : "the pool '" + theirs.name() + "'. Check the client's hosts."),
+                                    : "the pool '" + theirs.name() + "'. Check the client's hosts.").sentence(),
                     theirs.name());
         }
     }
@@ -240,7 +241,7 @@ final class Channel {
             var unused = probe(deadlineNanos, any -> true);
         } catch (IOException | LivesetException e) {
             if ((e instanceof SocketClient.NotSent ? e.getCause() : e) instanceof OtherPool other) {
-                String why = Refusal.MIXED_POOLS.of(pool.get().name(), other.theirName);
+                String why = Refusal.MIXED_POOLS.of(pool.get().name(), other.theirName).sentence();
                 return Optional.of(new SocketClient.NotSent(why, new OtherPool(why, other.theirName)));
             }
         }
@@ -290,7 +291,7 @@ final class Channel {
     static LivesetException silent(IOException e) {
         return new LivesetException(
                 LivesetException.Code.INVALID_LOCALHOST_STATE,
-                isOtherPool(e) ? e.getMessage() : Refusal.NO_ANSWER.of(e.getMessage()),
+                Reason.UNREACHABLE, isOtherPool(e) ? e.getMessage() : Refusal.NO_ANSWER.of(e.getMessage()).sentence(),
                 e);
     }
 
@@ -299,7 +300,7 @@ final class Channel {
     }
 
     static LivesetException lost(IOException e) {
-        return LivesetException.outcomeUnknown(Refusal.ANSWER_LOST.of(e.getMessage()));
+        return LivesetException.outcomeUnknown(Reason.UNREACHABLE, Refusal.ANSWER_LOST.of(e.getMessage()).sentence(), e);
     }
 
     ConnectionState state() {

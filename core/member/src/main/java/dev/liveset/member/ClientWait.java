@@ -7,7 +7,6 @@ import dev.liveset.recovery.CommandResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * A client's wait for something in the pool, such as the return of a host. A wait changes nothing, so it is sent again
@@ -21,17 +20,14 @@ final class ClientWait {
 
     private final Connection connection;
     private final Line.Builder request;
-    private final Function<LivesetException, CommandResult> unanswered;
     private final CompletableFuture<CommandResult> result = new CompletableFuture<>();
 
     /** When a host last had the wait. Null if none has had it, so that an unreachable pool refuses it at once. */
     private Long heldNanos;
 
-    /** @param unanswered gives the result if no host has one */
-    ClientWait(Connection connection, Line.Builder request, Function<LivesetException, CommandResult> unanswered) {
+    ClientWait(Connection connection, Line.Builder request) {
         this.connection = connection;
         this.request = request;
-        this.unanswered = unanswered;
     }
 
     /** Cancelling the future ends the wait. */
@@ -92,10 +88,10 @@ final class ClientWait {
             heldNanos = System.nanoTime();
         }
         if (heldNanos != null && e.code() == LivesetException.Code.INVALID_LOCALHOST_STATE) {
-            return sendAgainOr(new CommandResult(CommandResult.Status.UNKNOWN, e.getMessage()));
+            return sendAgainOr(CommandResult.of(e).withStatus(CommandResult.Status.UNKNOWN));
         }
         return e.getCause() instanceof IOException
-                ? result.complete(unanswered.apply(e))
+                ? result.complete(CommandResult.of(e))
                 : result.completeExceptionally(e);
     }
 

@@ -76,16 +76,14 @@ final class CurrentPool {
     int placeOf(UUID host) {
         int place = PoolEditor.placeOf(config(), HostId.of(host));
         if (place < 0) {
-            throw new LivesetException(LivesetException.Code.INVALID_CONFIG, Refusal.NO_HOST.of(host));
+            throw Refusal.NO_HOST.of(host).failure(LivesetException.Code.INVALID_CONFIG);
         }
         return place;
     }
 
     private <T> T require(T value) {
         if (value == null) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_LOCALHOST_STATE,
-                    Refusal.NOT_JOINED.of(problem().orElse("Wait for Member.joined.")));
+            throw Refusal.NOT_JOINED.of(problem().orElse("Wait for Member.joined.")).failure(LivesetException.Code.INVALID_LOCALHOST_STATE);
         }
         return value;
     }

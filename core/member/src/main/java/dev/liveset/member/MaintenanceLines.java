@@ -3,7 +3,6 @@ package dev.liveset.member;
 import dev.liveset.member.MaintenancePlan.Action;
 import dev.liveset.member.MaintenancePlan.Step;
 import dev.liveset.member.control.Line;
-import dev.liveset.recovery.CommandResult;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,10 +20,7 @@ final class MaintenanceLines {
                             .with("to", step.destination().orElse(null))
                             .unless("", "why", step.why())
                             .build()));
-            lines.add(Line.of("plan")
-                    .with("host", plan.host())
-                    .with("status", plan.verdict().status())
-                    .unless("", "sentence", plan.verdict().sentence())
+            lines.add(ValueText.with(Line.of("plan").with("host", plan.host()), plan.verdict())
                     .build());
         }
         return lines;
@@ -41,10 +37,9 @@ final class MaintenanceLines {
                         line.has("to") ? line.id("to") : null,
                         line.text("why")));
             } else if (line.kind().equals("plan")) {
-                CommandResult.Status status =
-                        line.constant("status", CommandResult.Status.class, CommandResult.Status.REFUSED);
+                
                 plans.add(
-                        new MaintenancePlan(line.id("host"), new CommandResult(status, line.text("sentence")), steps));
+                        new MaintenancePlan(line.id("host"), ValueText.result(line), steps));
                 steps.clear();
             }
         }

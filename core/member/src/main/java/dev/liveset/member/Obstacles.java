@@ -1,5 +1,6 @@
 package dev.liveset.member;
 
+import dev.liveset.Reason;
 import dev.liveset.answers.Refusal;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.recovery.CommandResult;
@@ -33,7 +34,7 @@ final class Obstacles {
     static CommandResult atLimit(SeenVm vm, SeenPool view) {
         Optional<CommandResult> lasting = lasting(vm, view);
         if (lasting.isPresent()) {
-            return new CommandResult(Status.UNKNOWN, lasting.get().sentence());
+            return lasting.get().withStatus(Status.UNKNOWN);
         }
         return inEffect(view.problems().stream()
                 .filter(problem -> OF_POOL.contains(problem.code()))
@@ -59,14 +60,14 @@ final class Obstacles {
             case VM_NO_ROOM, VM_NO_ALLOWED_HOST, VM_ANTI_AFFINITY, VM_NEEDS_CLOSED_HOST, VM_NEEDS_ABSENT_HOST ->
                 view.seenVms().stream().anyMatch(Obstacles::isLeaving)
                         ? null
-                        : new CommandResult(Status.UNKNOWN, Refusal.WAITS_FOR_PLACE.of(text(why)));
+                        : CommandResult.refused(Refusal.WAITS_FOR_PLACE.of(text(why))).withStatus(Status.UNKNOWN);
             case VM_START_FAILING,
                     VM_STOP_FAILING,
                     VM_KEEPS_ENDING,
                     VM_ON_UNFENCED_HOST,
                     VM_ON_SUSPENDED_HOST,
                     VM_HELD -> inEffect(text(why));
-            case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> CommandResult.refused(text(why));
+            case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> new CommandResult(Status.REFUSED, reasonOfHypervisor(text(why)), text(why));
             default -> null;
         };
     }
@@ -113,6 +114,11 @@ final class Obstacles {
     }
 
     private static CommandResult inEffect(String why) {
-        return new CommandResult(Status.UNKNOWN, why + Refusal.IN_EFFECT);
+        return new CommandResult(Status.UNKNOWN, reasonOfHypervisor(why), why + Refusal.IN_EFFECT);
+    }
+
+    /** The statefile keeps only the words of a hypervisor's refusal. */
+    private static Reason reasonOfHypervisor(String text) {
+        return Refusal.OUTDATED_DATA.isIn(text) ? Reason.OUTDATED_DATA : Reason.OTHER;
     }
 }

@@ -3,8 +3,8 @@ package dev.liveset.member;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.Reason;
 import dev.liveset.agent.PoolStatus;
-import dev.liveset.answers.Unchanged;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.supervisor.PendingCommands;
@@ -96,10 +96,6 @@ final class RecordedCommands {
                         verdict -> mayEndEarly || verdict.status() == CommandResult.Status.REFUSED));
     }
 
-    private static boolean isUnchanged(CommandResult result) {
-        return Unchanged.sequenceIn(result.sentence()) > 0;
-    }
-
     private CompletableFuture<CommandResult> submit(
             PoolCommand command,
             Function<PoolCommand, CompletableFuture<CommandResult>> way) {
@@ -107,7 +103,7 @@ final class RecordedCommands {
         CommandText text = new CommandText(supervisor.pool(), before, world.wallClockMillis());
         return follow(
                 () -> text.of(command),
-                result -> !isUnchanged(result)
+                result -> result.unchangedIn() == 0
                         && !isRepeat(text.of(command), result)
                         && !followsMove(command, text, result),
                 way.apply(command));
@@ -128,7 +124,7 @@ final class RecordedCommands {
                         given,
                         outcome.status() == CommandResult.Status.DONE
                                         && !outcome.sentence().isEmpty()
-                                ? new CommandResult(CommandResult.Status.UNKNOWN, outcome.sentence())
+                                ? outcome.withStatus(CommandResult.Status.UNKNOWN)
                                 : outcome));
         return true;
     }
@@ -223,8 +219,8 @@ final class RecordedCommands {
             return value instanceof CommandResult result ? result : CommandResult.OK;
         }
         Throwable cause = Tasks.cause(failure);
-        if (cause instanceof LivesetException e && e.isOutcomeUnknown()) {
-            return new CommandResult(CommandResult.Status.UNKNOWN, e.getMessage());
+        if (cause instanceof LivesetException e) {
+            return CommandResult.of(e);
         }
         return CommandResult.refused(
                 cause instanceof CancellationException ? "It was cancelled." : String.valueOf(cause.getMessage()));
@@ -232,13 +228,14 @@ final class RecordedCommands {
 
     private CompletableFuture<?> record(JournalEntry given, CommandResult result) {
 
+        Reason code = result.warning().orElse(result.reason());
         String outcome = switch (result.status()) {
             case DONE -> "Done. ";
             case REFUSED, NOT_MASTER -> "Refused. ";
             case UNKNOWN -> "Outcome unknown. ";
         };
         record(
-                given.with(Field.CODE, result.status()).with(Field.DETAIL, result.sentence()),
+                given.with(Field.CODE, result.status()).with(Field.CAUSE, code == Reason.NONE ? "" : code).with(Field.DETAIL, result.sentence()),
                 JournalEvent.Type.COMMAND,
                 (outcome + result.sentence()).strip());
         // The process may exit as soon as it has the result.

@@ -1,5 +1,7 @@
 package dev.liveset.member;
 
+import dev.liveset.Reason;
+import dev.liveset.answers.Refusal;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
@@ -67,7 +69,7 @@ final class StoredEvent {
 
     private static CommandResult result(JournalEntry entry) {
         return entry.constant(Field.CODE, CommandResult.Status.values())
-                .map(status -> new CommandResult(status, entry.get(Field.DETAIL)))
+                .map(status -> new CommandResult(status, reason(status), entry.get(Field.DETAIL)))
                 .orElse(null);
     }
 
@@ -97,5 +99,11 @@ final class StoredEvent {
                     + UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
         }
         return key;
+    }
+
+    /** Release 0.7.0 has stored only the words. */
+    private Reason reason(CommandResult.Status status) {
+        return entry.constant(Field.CAUSE, Reason.values())
+                .orElseGet(() -> status == CommandResult.Status.DONE ? Reason.NONE : Refusal.reasonIn(entry.get(Field.DETAIL)));
     }
 }

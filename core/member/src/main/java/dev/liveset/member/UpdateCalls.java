@@ -2,6 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
+import dev.liveset.answers.Refusal;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.CommandResult;
 import java.util.Objects;
@@ -40,7 +41,7 @@ final class UpdateCalls {
     }
 
     static SeenHost host(UUID id, PoolView view) {
-        return ((SeenPool) view).seenHost(id).orElseThrow(() -> failure("The pool has no host " + id + "."));
+        return ((SeenPool) view).seenHost(id).orElseThrow(() -> Refusal.NO_HOST.of(id).failure(LivesetException.Code.INVALID_LOCALHOST_STATE));
     }
 
     /** Calls the application's {@link Patcher}. */

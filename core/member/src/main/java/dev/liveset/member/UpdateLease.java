@@ -105,7 +105,7 @@ final class UpdateLease {
         try {
             return UpdateNotes.of(calls.pool.operations()).noteUpdate(note);
         } catch (LivesetException e) {
-            return CompletableFuture.completedFuture(CommandResult.refused(e.getMessage()));
+            return CompletableFuture.completedFuture(CommandResult.of(e));
         }
     }
 

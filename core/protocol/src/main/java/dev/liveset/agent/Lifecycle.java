@@ -3,6 +3,7 @@ package dev.liveset.agent;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.RuleBranch;
 import dev.liveset.agent.watchdog.Arming;
+import dev.liveset.answers.Why;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.VerdictCode;
 
@@ -79,7 +80,7 @@ final class Lifecycle {
         }
     }
 
-    private void stay(String why) {
+    private void stay(Why why) {
         departure.callOff(why);
         parts.link.view.suspends = false;
         parts.publisher.setExcluded(false);

@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.answers.Refusal;
 import dev.liveset.quorum.QuorumEngine;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.PoolCommand;
@@ -43,7 +44,7 @@ final class StartConfirmations {
         }
         int host = word.host();
         if (host < 0 || host >= pool.hostCount() || !HostSet.contains(pool.countedHosts(), host)) {
-            return CommandResult.refused("The pool has no host " + host + ".");
+            return CommandResult.refused(Refusal.NO_HOST.of(host));
         }
         String whyNot = parts.recovery.whyNotReady();
         if (!whyNot.isEmpty()) {

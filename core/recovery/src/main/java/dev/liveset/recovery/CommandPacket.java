@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.Internal;
+import dev.liveset.Reason;
 
 /**
  * A pool command on its way to the master, or the master's answer, as the agent sees it.
@@ -11,6 +12,8 @@ import dev.liveset.Internal;
  * @param command null in an answer
  * @param state null in a command
  * @param sentence the explanation in an answer; may be empty
+ * @param reason the reason or the warning in an answer
+ * @param unchangedIn see {@code CommandResult.unchanged}, or 0
  * @hidden
  */
 @Internal
@@ -22,7 +25,9 @@ public record CommandPacket(
         Ticket ticket,
         PoolCommand command,
         State state,
-        String sentence) {
+        String sentence,
+        Reason reason,
+        long unchangedIn) {
     /**
      * Proves that a command is recent. It holds the time of issue on the clock of the agent that checks it.
      *
@@ -51,12 +56,26 @@ public record CommandPacket(
     /** Creates a packet that carries a command. */
     public static CommandPacket of(
             int from, int to, long incarnation, long number, Ticket ticket, PoolCommand command) {
-        return new CommandPacket(from, to, incarnation, number, ticket, command, null, "");
+        return new CommandPacket(from, to, incarnation, number, ticket, command, null, "", Reason.NONE, 0);
     }
 
     /** Creates the answer to this command. */
     public CommandPacket answer(Ticket fresh, State outcome, String why) {
-        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, why);
+        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, why, Reason.NONE, 0);
+    }
+
+    /** Creates the final answer to this command. */
+    public CommandPacket answer(Ticket fresh, CommandResult result) {
+        State outcome = State.valueOf(result.status().name());
+        Reason code = result.warning().orElse(result.reason());
+        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, result.sentence(), code, result.unchangedIn());
+    }
+
+    /** Returns the result in a final answer. */
+    public CommandResult result() {
+        return state == State.DONE && unchangedIn > 0
+                ? CommandResult.unchanged(unchangedIn)
+                : new CommandResult(CommandResult.Status.valueOf(state.name()), reason, sentence);
     }
 
     public boolean isCommand() {

@@ -51,7 +51,7 @@ public final class VmNotStartedException extends IOException {
      * @param details what was found; other hosts may get only the beginning of it
      */
     public static VmNotStartedException outdatedData(String summary, String details) {
-        return new VmNotStartedException(Refusal.OUTDATED_DATA.of(summary) + ". Details: " + details);
+        return new VmNotStartedException(Refusal.OUTDATED_DATA.of(summary).sentence() + ". Details: " + details);
     }
 
     /** Returns whether this comes from {@link #diskLocked}, or quotes a lock error from QEMU or virtlockd. */

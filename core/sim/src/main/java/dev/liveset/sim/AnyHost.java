@@ -39,6 +39,6 @@ record AnyHost(TestPool pool, UnaryOperator<Member> origin) implements Invocatio
                 .filter(TestHost::isRunning)
                 .map(TestHost::member)
                 .min(Comparator.comparing(member -> member.state() != MemberState.ONLINE))
-                .orElseThrow(() -> LivesetException.refused(Reason.UNREACHABLE, "No host is running."));
+                .orElseThrow(() -> LivesetException.refused(Reason.UNREACHABLE, "No host is running.", null));
     }
 }

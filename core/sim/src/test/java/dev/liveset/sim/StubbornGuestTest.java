@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Reason;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.ForwardingHypervisor;
@@ -15,6 +16,7 @@ import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
@@ -111,7 +113,8 @@ class StubbornGuestTest extends PoolFixture {
     @CsvSource({"stop,'',0", "restart,h2,0", "migrate,h3,1"})
     void shouldCutThePowerOnceWhenForced(String verb, String host, int asked) {
         begin();
-        done(order(verb, true).done());
+        CommandResult result = pool.await(order(verb, true).done()).orThrow();
+        assertEquals(verb.equals("stop") ? Optional.of(Reason.POWER_CUT) : Optional.empty(), result.warning());
         assertEquals(List.of(host, asked, 1), List.of(at("db"), requests, powerCuts));
 
         done(operations().start(db).done());

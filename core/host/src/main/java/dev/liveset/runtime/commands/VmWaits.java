@@ -1,6 +1,7 @@
 package dev.liveset.runtime.commands;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.Reason;
 import dev.liveset.agent.PoolStatus;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
@@ -114,7 +115,7 @@ public final class VmWaits {
         wait.isOver = judgement.isOver();
         wait.overSinceNanos = wasOver ? wait.overSinceNanos : nanos;
         if (judgement.isReached()) {
-            answers.accept(wait.id, new CommandResult(Status.DONE, judgement.why()));
+            answers.accept(wait.id, new CommandResult(Status.DONE, warning(wait.goal, judgement), judgement.why()));
         } else if (judgement.isOver() && nanos - wait.overSinceNanos >= SURE_NANOS) {
             answers.accept(wait.id, CommandResult.refused(sentence(wait, now, judgement)));
         } else if (nanos - wait.limitNanos >= 0) {
@@ -123,6 +124,13 @@ public final class VmWaits {
             return false;
         }
         return true;
+    }
+
+    private static Reason warning(VmGoal goal, VmGoal.Judgement reached) {
+        if (reached.why().isEmpty()) {
+            return Reason.NONE;
+        }
+        return goal.kind() == VmGoal.Kind.MOVED ? Reason.SOURCE_FAILED : Reason.POWER_CUT;
     }
 
     private VmGoal.Judgement judge(Wait wait, PoolStatus now) {

@@ -60,13 +60,10 @@ public final class Replies {
 
     private static LivesetException failure(Line line) {
         String message = line.text("message");
-        if (line.flag("unknown")) {
-            return LivesetException.outcomeUnknown(message);
-        }
-        LivesetException.Code code =
-                line.constant("code", LivesetException.Code.class, LivesetException.Code.INVALID_LOCALHOST_STATE);
-        LivesetException withReason =
-                LivesetException.refused(line.constant("reason", Reason.class, Reason.OTHER), message);
-        return withReason.code() == code ? withReason : new LivesetException(code, message);
+        Reason reason = line.constant("reason", Reason.class, Reason.OTHER);
+        LivesetException.Code code = line.constant("code", LivesetException.Code.class, LivesetException.Code.INVALID_LOCALHOST_STATE);
+        return line.flag("unknown")
+                ? LivesetException.outcomeUnknown(reason, message, null)
+                : new LivesetException(code, reason, message, null);
     }
 }

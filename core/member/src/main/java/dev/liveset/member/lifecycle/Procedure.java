@@ -1,6 +1,7 @@
 package dev.liveset.member.lifecycle;
 
 import dev.liveset.answers.Refusal;
+import dev.liveset.answers.Why;
 import dev.liveset.recovery.CommandResult;
 
 /** The decisions for one call that takes a host from one {@code MemberState} to another. Pure. */
@@ -9,7 +10,7 @@ public interface Procedure {
     /** How long a procedure waits for an agent to learn which VMs run here. */
     long BLIND_NANOS = 10 * SECOND;
 
-    String VMS_RUN = Refusal.VMS_RUN.of();
+    Why VMS_RUN = Refusal.VMS_RUN.of();
 
     /** What a procedure does to this host. */
     enum Goal {

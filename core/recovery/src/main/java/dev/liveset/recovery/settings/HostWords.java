@@ -1,9 +1,8 @@
 package dev.liveset.recovery.settings;
 
-import static dev.liveset.recovery.settings.Notation.invalid;
-
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
+import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.answers.Refusal;
 import java.util.Set;
@@ -36,7 +35,7 @@ public final class HostWords {
                 return index;
             }
         }
-        throw invalid(Refusal.NO_HOST_NAMED.of(name, String.join(", ", pool.names(pool.allHosts()))));
+        throw Refusal.NO_HOST_NAMED.of(name, String.join(", ", pool.names(pool.allHosts()))).failure(LivesetException.Code.INVALID_CONFIG);
     }
 
     static String list(long hosts, PoolConfig pool) {

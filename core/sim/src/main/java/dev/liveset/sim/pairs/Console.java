@@ -68,7 +68,7 @@ final class Console {
 
     private static CommandResult failed(Throwable failure) {
         if (failure.getCause() instanceof LivesetException e) {
-            return new CommandResult(e.isOutcomeUnknown() ? Status.UNKNOWN : Status.REFUSED, e.getMessage());
+            return CommandResult.of(e);
         }
         throw new CompletionException(failure.getCause());
     }

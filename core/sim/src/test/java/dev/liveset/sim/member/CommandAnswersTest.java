@@ -216,9 +216,24 @@ class CommandAnswersTest extends SmallPool {
         done(operations().add(WEB, "web", 7000, Map.of()));
         done(operations().tolerate(1));
 
-        assertTrue(done(operations().start(WEB).done()).sentence().contains("its target is 1"));
+        for (String host : List.of("h1", "h2", "h3")) {
+            CommandResult started = done(pool.member(host).operations().start(WEB).done());
+            assertTrue(started.sentence().contains("its target is 1"));
+            assertEquals(Optional.of(Reason.BREAKS_FAILOVER_PLAN), started.warning());
+            assertEquals(Reason.NONE, started.reason());
+            assertEquals(Optional.empty(), done(operations().stop(WEB).done()).warning());
+        }
         assertTrue(pool.journal().history(WEB).stream()
-                .anyMatch(event -> event.message().contains("its target is 1")));
+                .anyMatch(event -> event instanceof JournalEvent.CommandEvent command
+                        && command.result().flatMap(CommandResult::warning).isPresent()));
+    }
+
+    @Test
+    void shouldNotTakeAReasonFromTheNameOfAVm() {
+        run(db(1024).name("Too many commands are under way; wait for their answers first."), "h3");
+        for (String host : List.of("h1", "h2", "h3")) {
+            assertEquals(Reason.WRONG_STATE, pool.await(pool.member(host).operations().remove(DB)).reason());
+        }
     }
 
     @Test

@@ -1,0 +1,21 @@
+package dev.liveset.answers;
+
+import dev.liveset.LivesetException;
+import dev.liveset.Reason;
+
+/** Why a call is not carried out: the code for programs, and the sentence for people. */
+public record Why(Reason reason, String sentence) {
+    /** Returns a refusal that a program cannot do anything about. */
+    public static Why other(String sentence) {
+        return new Why(Reason.OTHER, sentence);
+    }
+
+    /** Returns the same reason with a longer explanation. */
+    public Why between(String before, String after) {
+        return new Why(reason, before + sentence + after);
+    }
+
+    public LivesetException failure(LivesetException.Code code) {
+        return new LivesetException(code, reason, sentence, null);
+    }
+}
