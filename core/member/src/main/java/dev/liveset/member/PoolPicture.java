@@ -14,7 +14,6 @@ import dev.liveset.failover.targets.Coverage;
 import dev.liveset.failover.targets.Targets;
 import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -158,7 +157,7 @@ final class PoolPicture {
     /** Whether VMs migrate back to the hosts that they had to leave. */
     boolean returnsVms() {
         return movesRunningVms()
-                && !table().poolAttributes().get(Attributes.RETURN_VMS).isEmpty();
+                && table().poolAttributes().isSet(Attribute.RETURN_VMS);
     }
 
     PoolConfig pool() {
