@@ -2,12 +2,15 @@ package dev.liveset.sim.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
+import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
+import dev.liveset.TimingPresets;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.Setting;
@@ -353,5 +356,27 @@ class CommandAnswersTest extends SmallPool {
         pass(10);
 
         assertEquals(CommandResult.OK, pool.await(operations().start(WEB).written()));
+    }
+
+    @Test
+    void shouldHaveATypedCallForEachSettingOfThePool() {
+        Map<String, String> before = Setting.valuesOf(view("h1"));
+
+        done(operations().tolerate(2));
+        done(operations().admissionControl(before.get("admission-control").equals("no")));
+        done(operations().tolerateRack(true));
+        done(operations().haltedStayDown(true));
+        done(operations().returnVms(before.get("return-vms").equals("no")));
+        done(operations().autoRebalance(true));
+        done(operations().movesAtOnce(5));
+        done(operations().policy(PoolConfig.Policy.MAJORITY));
+        done(operations().timings(TimingPresets.balanced()));
+        done(operations().enableHa(before.get("ha").equals("no")));
+        pass(5);
+
+        Map<String, String> after = Setting.valuesOf(view("h1"));
+        Setting.of(Attribute.Scope.POOL).forEach(setting -> assertNotEquals(before.get(setting.key()), after.get(setting.key()), setting.key()));
+        assertEquals(List.of("auto", "5", "majority"), List.of(after.get("rebalance"), after.get("moves-at-once"), after.get("policy")));
+        assertThrows(LivesetException.class, () -> operations().movesAtOnce(9));
     }
 }
