@@ -150,6 +150,9 @@ public enum Refusal {
     /** Ends the answer to an order that the pool keeps trying. */
     public static final String IN_EFFECT = " The command remains in effect.";
 
+    /** Begins the message of a migration that must wait. */
+    public static final String VM_BUSY = "the VM is busy for now: ";
+
     private static final String BLANK = "%s";
 
     private final Reason reason;

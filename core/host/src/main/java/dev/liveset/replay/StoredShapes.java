@@ -100,6 +100,7 @@ final class StoredShapes {
         named(FormerMessages.StartVm.class, "recovery.PoolCommand$StartVm");
 
         // The fields that were added after 0.1.0, oldest first, each with its value where a recording lacks it.
+        added(Answer.class, "obstacle", Answer.Obstacle.NONE);
         added(AgentConfig.class, "firstOfBoot", false);
         added(AgentConfig.class, "fates", new FateLink(0, 0));
         added(Claim.class, "migration", Claim.Migration.NONE);
@@ -108,6 +109,7 @@ final class StoredShapes {
         added(Claim.class, "largerMib", 0);
         added(CommandPacket.class, "reason", Reason.NONE);
         added(CommandPacket.class, "unchangedIn", 0L);
+        added(Event.VmStopped.class, "busy", false);
         added(FormerMessages.CommandGiven.class, "untilNanos", null);
         added(FormerMessages.CommandGiven.class, "packet", null);
         added(FormerMessages.CommandGiven.class, "change", null);

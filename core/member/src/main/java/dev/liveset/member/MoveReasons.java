@@ -11,7 +11,6 @@ import dev.liveset.member.support.Lazy;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.CallError;
 import dev.liveset.recovery.PlacementRules;
-import dev.liveset.recovery.VmBusyException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.drain.Evacuee;
 import dev.liveset.recovery.drain.Holdup;
@@ -165,7 +164,7 @@ final class MoveReasons {
     /** Whether the VM's host says that a job of the VM must end first. */
     boolean isBusy(SeenVm vm) {
         return evacuee(vm).isBusy()
-                || lastFailure(vm).filter(VmBusyException::explains).isPresent();
+                || lastFailure(vm).filter(Answer::isBusy).isPresent();
     }
 
     private Evacuee evacuee(SeenVm vm) {
@@ -242,7 +241,7 @@ final class MoveReasons {
             return new Cause(forecast.get().destinations().holdup(evacuee, vm.index(), drain.get()));
         }
         return lastFailure(vm)
-                .map(failure -> Advice.FORCE.isIn(failure.words())
+                .map(failure -> failure.obstacle() == Answer.Obstacle.GUEST_STAYS_UP
                         ? new Cause(Outlook.STUCK, words(failure), "Or give it a longer shutdown-timeout.")
                         : new Cause(evacuee.holdup(describe(failure), true)))
                 .orElse(new Cause(
@@ -264,7 +263,7 @@ final class MoveReasons {
             return Optional.of(underWay((record.hold().isMoving() ? "it is being restarted on " : "it is migrating to ")
                     + picture.name(record.move().host())));
         }
-        return lastFailure(vm).filter(VmBusyException::explains).map(failure -> busy(words(failure)));
+        return lastFailure(vm).filter(Answer::isBusy).map(failure -> busy(words(failure)));
     }
 
     private Cause whyNotBack(SeenVm vm, int home) {
@@ -318,7 +317,7 @@ final class MoveReasons {
 
     private Optional<Answer> failureOn(int host, SeenVm vm) {
         return failures(vm)
-                .filter(answer -> answer.permit().host() == host && !VmBusyException.explains(answer))
+                .filter(answer -> answer.permit().host() == host && !answer.isBusy())
                 .findFirst();
     }
 

@@ -5,7 +5,6 @@ import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.VmBusyException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -81,7 +80,7 @@ final class SeenHost extends HostView {
             for (Answer answer : manifest.answers()) {
                 if (answer.kind() == Answer.Kind.REFUSED
                         && !answer.words().isBlank()
-                        && !VmBusyException.explains(answer)) {
+                        && !answer.isBusy()) {
                     moves.put(
                             answer.vm().uuid().toString(),
                             Integer.toString(answer.permit().host()));

@@ -12,9 +12,14 @@ import org.jspecify.annotations.NullMarked;
  * @param permit the permit that the host has finished with
  * @param kind why the permit ended
  * @param words a human-readable message from the hypervisor; may be empty
+ * @param obstacle what has kept the VM from moving, if the master or a view treats that specially
  */
 @NullMarked
-public record Answer(VmId vm, Permit permit, Kind kind, String words) {
+public record Answer(VmId vm, Permit permit, Kind kind, String words, Obstacle obstacle) {
+    public Answer(VmId vm, Permit permit, Kind kind, String words) {
+        this(vm, permit, kind, words, Obstacle.NONE);
+    }
+
     /** Creates a report that a {@link Permit} has ended, without a message from the hypervisor. */
     public Answer(VmId vm, Permit permit, Kind kind) {
         this(vm, permit, kind, "");
@@ -22,7 +27,24 @@ public record Answer(VmId vm, Permit permit, Kind kind, String words) {
 
     /** Returns a copy with the given message from the hypervisor. */
     public Answer withWords(String said) {
-        return new Answer(vm, permit, kind, said);
+        return new Answer(vm, permit, kind, said, obstacle);
+    }
+
+    public Answer withObstacle(Obstacle found) {
+        return new Answer(vm, permit, kind, words, found);
+    }
+
+    public boolean isBusy() {
+        return obstacle == Obstacle.BUSY;
+    }
+
+    /** What has kept a VM from moving. The ordinal is the number stored on disk. */
+    public enum Obstacle {
+        NONE,
+        /** The hypervisor threw {@link VmBusyException}, so the master waits and tries again. */
+        BUSY,
+        /** The guest has not shut down, and the move may not cut its power. */
+        GUEST_STAYS_UP
     }
 
     /**

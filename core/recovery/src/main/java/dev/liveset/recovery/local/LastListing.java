@@ -21,7 +21,6 @@ final class LastListing {
     private long arrivalFloor;
 
     private boolean isHere;
-    private boolean diskHangs;
     private VmState state = VmState.RUNNING;
     private long memoryMib;
     private VmSight.DiskError diskError = VmSight.DiskError.NONE;
@@ -45,9 +44,8 @@ final class LastListing {
         isHere = true;
         state = sight == null ? VmState.RUNNING : sight.state();
         memoryMib = sight == null ? 0 : Math.max(0, sight.memoryMib());
-        diskHangs = sight != null && sight.diskHangs();
         diskError =
-                sight == null || state == VmState.CRASHED && !diskHangs ? VmSight.DiskError.NONE : sight.diskError();
+                sight == null || state == VmState.CRASHED && !sight.diskHangs() ? VmSight.DiskError.NONE : sight.diskError();
     }
 
     void onFoundArriving() {
@@ -57,7 +55,6 @@ final class LastListing {
 
     void onAbsent() {
         isHere = false;
-        diskHangs = false;
         memoryMib = 0;
         diskError = VmSight.DiskError.NONE;
     }
@@ -102,7 +99,7 @@ final class LastListing {
     }
 
     boolean diskHangs() {
-        return diskHangs;
+        return diskError == VmSight.DiskError.HANGS;
     }
 
     VmSight.DiskError diskError() {
