@@ -552,7 +552,9 @@ class ArchitectureTest {
         }
         // Handing a host over to the daemon's next process is no command for the pool.
         assertEquals(
-                Set.of("Handover.java uses dev.liveset.member.support.MemberAccess", "Handover.java uses dev.liveset.ConfigDigest"),
+                Set.of(
+                        "Handover.java uses dev.liveset.member.support.MemberAccess",
+                        "Handover.java uses dev.liveset.ConfigDigest"),
                 undocumented);
     }
 

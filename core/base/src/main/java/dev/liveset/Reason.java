@@ -33,5 +33,9 @@ public enum Reason {
     /** A warning: the source of a migration has failed, so the guest may have been restarted. */
     SOURCE_FAILED,
     /** A warning: the host is back, but some of its VMs stay on other hosts, or stay down. */
-    VMS_NOT_BACK
+    VMS_NOT_BACK,
+    /** A warning: a restore has given the pool another failure target or HA setting than the export has. */
+    SETTING_NOT_RESTORED,
+    /** A warning: a restore has several VMs of one name, so commands need their ids. */
+    NAMES_NOT_UNIQUE
 }

@@ -192,8 +192,7 @@ class HostDisksTest {
     @Test
     void shouldNotTakeAFreshDiskForTheLostOneWhenItOpensThatLater() throws IOException {
         Disk[] named = {next};
-        HostBuilder given =
-                new HostBuilder().pool(pool, pool.idOf(2)).statefiles(name -> named[0]);
+        HostBuilder given = new HostBuilder().pool(pool, pool.idOf(2)).statefiles(name -> named[0]);
         HostDisks disks = new HostDisks(given.spec().ports(), new InlineMachine(), true);
         assertThrows(IOException.class, disks.statefile()::sizeBytes);
 

@@ -12,12 +12,16 @@ class RefusalTest {
     @Test
     void shouldFindARefusalInALongerText() {
         assertEquals(
-                Reason.NO_ROOM, Refusal.reasonIn("db: " + Refusal.HOST_FULL.of("h1", "db", 64).sentence() + " 1 of 2 were done."));
+                Reason.NO_ROOM,
+                Refusal.reasonIn("db: " + Refusal.HOST_FULL.of("h1", "db", 64).sentence() + " 1 of 2 were done."));
     }
 
     @Test
     void shouldNotTakeANameForARefusal() {
-        assertEquals(Reason.WRONG_STATE, Refusal.reasonIn(Refusal.NOT_SHUT_DOWN.of("The pool has no host x.").sentence()));
+        assertEquals(
+                Reason.WRONG_STATE,
+                Refusal.reasonIn(
+                        Refusal.NOT_SHUT_DOWN.of("The pool has no host x.").sentence()));
     }
 
     @Test

@@ -267,7 +267,8 @@ public final class HostBuilder extends LivesetHost.Builder {
     @Override
     public HostBuilder listener(Consumer<String> warnings) {
         Objects.requireNonNull(warnings, "warnings");
-        listeners.add(event -> EventText.warning(event, host -> pool.host(host).name()).ifPresent(warnings));
+        listeners.add(event ->
+                EventText.warning(event, host -> pool.host(host).name()).ifPresent(warnings));
         return this;
     }
 
@@ -409,7 +410,7 @@ public final class HostBuilder extends LivesetHost.Builder {
     /**
      * Sets which of the agent's inputs are recorded, so that {@code liveset replay} can explain its decisions
      * later. The last ten minutes of input are kept in the state directory. By default, everything except VM names
-     * is recorded. 
+     * is recorded.
      */
     public HostBuilder recorder(HostRecorder.Mode mode) {
         recorder = Objects.requireNonNull(mode, "mode");
@@ -487,8 +488,8 @@ public final class HostBuilder extends LivesetHost.Builder {
                 stateDirectory,
                 resumeDirectory,
                 nextPool,
- keptDisks,
- dryRun,
+                keptDisks,
+                dryRun,
                 new PoolListeners(List.copyOf(listeners)),
                 keys,
                 planner,

@@ -77,6 +77,7 @@ record HostSpec(
         HostRecorder.Mode recorder) {
     /** The settings that the disks and configuration changes need. */
     HostPorts ports() {
-        return new HostPorts(pool, self, keys, clock, statefile, disks, heartbeat, watchdog, nextPool, keptDisks, dryRun);
+        return new HostPorts(
+                pool, self, keys, clock, statefile, disks, heartbeat, watchdog, nextPool, keptDisks, dryRun);
     }
 }

@@ -180,7 +180,7 @@ final class RealMachine implements Machine {
         VmRecovery recovery = recovery(config, settings, modules.planner);
         agent = new HostAgent(config, recovery, QuorumRules.OURS, modules.policy);
         boolean keepsVms = recovery instanceof TableRecovery;
-        if (spec.recorder() == HostRecorder.Mode.NOTHING ) {
+        if (spec.recorder() == HostRecorder.Mode.NOTHING) {
             return agent::step;
         }
         String planner = spec.planner().getClass().getName();

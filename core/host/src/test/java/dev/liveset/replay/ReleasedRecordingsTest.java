@@ -50,7 +50,7 @@ class ReleasedRecordingsTest {
         commands().forEach(one -> expected.add(new Event.CommandGiven(expected.size(), new Command.ForPool(one), 9L)));
         PoolCommand on = new PoolCommand.HostOn(1);
         expected.addAll(List.of(
-                new Event.Forwarded(new CommandPacket(1, 0, 7, 1, CommandPacket.Ticket.NONE, on, null, "")),
+                new Event.Forwarded(CommandPacket.of(1, 0, 7, 1, CommandPacket.Ticket.NONE, on)),
                 new Event.Probed(1, new Probe.Result(Probe.Outcome.FAILED, "silent")),
                 new Event.HealthChecked(2, Event.Health.FAILED, "ill"),
                 new Event.LossHandled(new BootRecord(1, 2, 3, BootRecord.End.WATCHDOG, false)),

@@ -463,8 +463,7 @@ class AgentDutyTest {
                 new Effect.StopVm(vm().vm(), new Permit(0, 1, 0, 7), 2),
                 new Effect.CheckHealth(3),
                 new Effect.RunProbe(6, new Probe(Probe.Kind.PLAN, null)),
-                new Effect.Forward(
-                        new CommandPacket(0, 1, 7, 1, CommandPacket.Ticket.NONE, new PoolCommand.PoolOn(), null, "")),
+                new Effect.Forward(CommandPacket.of(0, 1, 7, 1, CommandPacket.Ticket.NONE, new PoolCommand.PoolOn())),
                 new ChangeAction.Warn("warning"),
                 new Effect.RestartManagement(4),
                 new Effect.PowerOff(1, 5),

@@ -228,34 +228,52 @@ class CommandsOnAnyHostTest {
         int last = (master + 2) % HOSTS;
         assertEquals(
                 CommandResult.OK,
-                get(submit(member, new PoolCommand.DefineVm(VmSpec.builder(db, "db").memoryMib(64).build().record(pool)))));
+                get(submit(
+                        member,
+                        new PoolCommand.DefineVm(
+                                VmSpec.builder(db, "db").memoryMib(64).build().record(pool)))));
 
-        assertEquals(CommandResult.OK, get(submit(member, PoolCommand.editHost(last, Attributes.NONE.with(Attribute.RACK, "a")))));
+        assertEquals(
+                CommandResult.OK,
+                get(submit(member, PoolCommand.editHost(last, Attributes.NONE.with(Attribute.RACK, "a")))));
 
         VmGoal running = new VmGoal(db, VmGoal.Kind.RUNNING);
         assertEquals(CommandResult.OK, carryOut(member, new PoolCommand.StartVm(db, last), running, LIMIT));
         assertEquals(Set.of(db), vms.get(last).running());
         assertEquals(
                 "rack=a",
-                hosts.get(member)
-                        .status()
-                        .table()
-                        .hostAttributes(last)
-                        .text());
+                hosts.get(member).status().table().hostAttributes(last).text());
         assertEquals(3, questions.get(), "it runs for the pool when it is ready");
 
-        assertEquals(CommandResult.OK, carryOut(member, new PoolCommand.MoveVm(db, member), VmGoal.moved(db, member, hosts.get(member).status()), LIMIT));
+        assertEquals(
+                CommandResult.OK,
+                carryOut(
+                        member,
+                        new PoolCommand.MoveVm(db, member),
+                        VmGoal.moved(db, member, hosts.get(member).status()),
+                        LIMIT));
         assertEquals(Set.of(db), vms.get(member).running());
         assertEquals(Set.of(), vms.get(last).running());
 
-        assertEquals(CommandResult.OK, carryOut(member, new PoolCommand.ShutdownVm(db), VmGoal.afterStop(db, VmGoal.Kind.STOPPED, hosts.get(member).status()), LIMIT));
+        assertEquals(
+                CommandResult.OK,
+                carryOut(
+                        member,
+                        new PoolCommand.ShutdownVm(db),
+                        VmGoal.afterStop(
+                                db, VmGoal.Kind.STOPPED, hosts.get(member).status()),
+                        LIMIT));
         assertEquals(Set.of(), vms.get(member).running());
 
         vms.forEach(host -> host.isBroken = true);
         CommandResult late = carryOut(member, new PoolCommand.StartVm(db, -1), running, Duration.ofSeconds(6));
         assertEquals(CommandResult.Status.UNKNOWN, late.status());
         assertTrue(late.sentence().contains("VM db does not run yet: "), late::sentence);
-        CommandResult stopped = carryOut(member, new PoolCommand.ShutdownVm(db), VmGoal.afterStop(db, VmGoal.Kind.STOPPED, hosts.get(member).status()), LIMIT);
+        CommandResult stopped = carryOut(
+                member,
+                new PoolCommand.ShutdownVm(db),
+                VmGoal.afterStop(db, VmGoal.Kind.STOPPED, hosts.get(member).status()),
+                LIMIT);
         assertEquals(CommandResult.OK, stopped, stopped::sentence);
         assertEquals(
                 CommandResult.Status.REFUSED,
@@ -265,8 +283,9 @@ class CommandsOnAnyHostTest {
     @Test
     void shouldSayThatThereIsNoMasterWhenNoneComesInTime() throws Exception {
         CompletableFuture<StartResult> start = hosts.get(0).start();
-        CommandResult alone =
-                get(hosts.get(0).requests().submit(new Command.ForPool(new PoolCommand.EnableHa(true)), Duration.ofMillis(300)));
+        CommandResult alone = get(hosts.get(0)
+                .requests()
+                .submit(new Command.ForPool(new PoolCommand.EnableHa(true)), Duration.ofMillis(300)));
         assertEquals(CommandResult.Status.NOT_MASTER, alone.status());
         assertFalse(start.isDone(), "it still looks for the others");
     }

@@ -32,13 +32,13 @@ class LivesetHostBuilderTest {
         List<Consumer<HostBuilder>> mistakes = List.of(
                 builder -> builder.maxVms(0),
                 builder -> builder.hypervisor(NONE, -1),
-                builder -> builder.hypervisorCalls(0), builder -> builder.hypervisorCalls(0));
+                builder -> builder.hypervisorCalls(0),
+                builder -> builder.hypervisorCalls(0));
         for (Consumer<HostBuilder> mistake : mistakes) {
             IllegalArgumentException refused =
                     assertThrows(IllegalArgumentException.class, () -> mistake.accept(new HostBuilder()));
             assertTrue(refused.getMessage().contains(" must be at least "), refused.getMessage());
         }
-        
     }
 
     @Test

@@ -61,11 +61,13 @@ final class Channel {
 
         OtherPool(PoolIdentity ours, PoolIdentity theirs) {
             this(
-                    Refusal.OTHER_POOL.of(
-                            ours.name(),
-                            ours.name().equals(theirs.name())
-                                    ? "another pool of that name. If the statefile was formatted again, create a new client."
-                                    : "the pool '" + theirs.name() + "'. Check the client's hosts.").sentence(),
+                    Refusal.OTHER_POOL
+                            .of(
+                                    ours.name(),
+                                    ours.name().equals(theirs.name())
+                                            ? "another pool of that name. If the statefile was formatted again, create a new client."
+                                            : "the pool '" + theirs.name() + "'. Check the client's hosts.")
+                            .sentence(),
                     theirs.name());
         }
     }
@@ -241,7 +243,9 @@ final class Channel {
             var unused = probe(deadlineNanos, any -> true);
         } catch (IOException | LivesetException e) {
             if ((e instanceof SocketClient.NotSent ? e.getCause() : e) instanceof OtherPool other) {
-                String why = Refusal.MIXED_POOLS.of(pool.get().name(), other.theirName).sentence();
+                String why = Refusal.MIXED_POOLS
+                        .of(pool.get().name(), other.theirName)
+                        .sentence();
                 return Optional.of(new SocketClient.NotSent(why, new OtherPool(why, other.theirName)));
             }
         }
@@ -291,7 +295,10 @@ final class Channel {
     static LivesetException silent(IOException e) {
         return new LivesetException(
                 LivesetException.Code.INVALID_LOCALHOST_STATE,
-                Reason.UNREACHABLE, isOtherPool(e) ? e.getMessage() : Refusal.NO_ANSWER.of(e.getMessage()).sentence(),
+                Reason.UNREACHABLE,
+                isOtherPool(e)
+                        ? e.getMessage()
+                        : Refusal.NO_ANSWER.of(e.getMessage()).sentence(),
                 e);
     }
 
@@ -300,7 +307,8 @@ final class Channel {
     }
 
     static LivesetException lost(IOException e) {
-        return LivesetException.outcomeUnknown(Reason.UNREACHABLE, Refusal.ANSWER_LOST.of(e.getMessage()).sentence(), e);
+        return LivesetException.outcomeUnknown(
+                Reason.UNREACHABLE, Refusal.ANSWER_LOST.of(e.getMessage()).sentence(), e);
     }
 
     ConnectionState state() {

@@ -83,7 +83,9 @@ final class CurrentPool {
 
     private <T> T require(T value) {
         if (value == null) {
-            throw Refusal.NOT_JOINED.of(problem().orElse("Wait for Member.joined.")).failure(LivesetException.Code.INVALID_LOCALHOST_STATE);
+            throw Refusal.NOT_JOINED
+                    .of(problem().orElse("Wait for Member.joined."))
+                    .failure(LivesetException.Code.INVALID_LOCALHOST_STATE);
         }
         return value;
     }

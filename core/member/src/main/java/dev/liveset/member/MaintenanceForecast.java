@@ -92,7 +92,8 @@ final class MaintenanceForecast {
             throw LivesetException.refused(
                     Reason.BUSY,
                     "A maintenance cannot be planned now. "
-                            + view.whyStale().orElse("The pool is handling a failure; try again in a moment."), null);
+                            + view.whyStale().orElse("The pool is handling a failure; try again in a moment."),
+                    null);
         }
         MaintenanceForecast forecast = new MaintenanceForecast(view);
         forecast.forced = force ? hosts : List.of();

@@ -37,9 +37,8 @@ final class MaintenanceLines {
                         line.has("to") ? line.id("to") : null,
                         line.text("why")));
             } else if (line.kind().equals("plan")) {
-                
-                plans.add(
-                        new MaintenancePlan(line.id("host"), ValueText.result(line), steps));
+
+                plans.add(new MaintenancePlan(line.id("host"), ValueText.result(line), steps));
                 steps.clear();
             }
         }

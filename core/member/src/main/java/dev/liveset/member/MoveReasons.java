@@ -2,7 +2,6 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.Words;
-import dev.liveset.answers.Advice;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.targets.Occupancy;
@@ -163,8 +162,7 @@ final class MoveReasons {
 
     /** Whether the VM's host says that a job of the VM must end first. */
     boolean isBusy(SeenVm vm) {
-        return evacuee(vm).isBusy()
-                || lastFailure(vm).filter(Answer::isBusy).isPresent();
+        return evacuee(vm).isBusy() || lastFailure(vm).filter(Answer::isBusy).isPresent();
     }
 
     private Evacuee evacuee(SeenVm vm) {

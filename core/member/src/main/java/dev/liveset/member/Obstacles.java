@@ -60,14 +60,16 @@ final class Obstacles {
             case VM_NO_ROOM, VM_NO_ALLOWED_HOST, VM_ANTI_AFFINITY, VM_NEEDS_CLOSED_HOST, VM_NEEDS_ABSENT_HOST ->
                 view.seenVms().stream().anyMatch(Obstacles::isLeaving)
                         ? null
-                        : CommandResult.refused(Refusal.WAITS_FOR_PLACE.of(text(why))).withStatus(Status.UNKNOWN);
+                        : CommandResult.refused(Refusal.WAITS_FOR_PLACE.of(text(why)))
+                                .withStatus(Status.UNKNOWN);
             case VM_START_FAILING,
                     VM_STOP_FAILING,
                     VM_KEEPS_ENDING,
                     VM_ON_UNFENCED_HOST,
                     VM_ON_SUSPENDED_HOST,
                     VM_HELD -> inEffect(text(why));
-            case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF -> new CommandResult(Status.REFUSED, reasonOfHypervisor(text(why)), text(why));
+            case VM_START_FAILED, VM_NOT_RESTARTED, VM_HA_OFF ->
+                new CommandResult(Status.REFUSED, reasonOfHypervisor(text(why)), text(why));
             default -> null;
         };
     }

@@ -156,8 +156,7 @@ final class PoolPicture {
 
     /** Whether VMs migrate back to the hosts that they had to leave. */
     boolean returnsVms() {
-        return movesRunningVms()
-                && table().poolAttributes().isSet(Attribute.RETURN_VMS);
+        return movesRunningVms() && table().poolAttributes().isSet(Attribute.RETURN_VMS);
     }
 
     PoolConfig pool() {

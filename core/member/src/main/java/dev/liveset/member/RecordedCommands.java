@@ -97,8 +97,7 @@ final class RecordedCommands {
     }
 
     private CompletableFuture<CommandResult> submit(
-            PoolCommand command,
-            Function<PoolCommand, CompletableFuture<CommandResult>> way) {
+            PoolCommand command, Function<PoolCommand, CompletableFuture<CommandResult>> way) {
         PoolStatus before = commands.host().status();
         CommandText text = new CommandText(supervisor.pool(), before, world.wallClockMillis());
         return follow(
@@ -190,9 +189,7 @@ final class RecordedCommands {
 
     /** @param isWorthRecording decides by the result */
     private <T> CompletableFuture<T> follow(
-            Supplier<JournalEntry> given,
-            Predicate<CommandResult> isWorthRecording,
-            CompletableFuture<T> call) {
+            Supplier<JournalEntry> given, Predicate<CommandResult> isWorthRecording, CompletableFuture<T> call) {
         CompletableFuture<T> recorded = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterrupt) {
@@ -203,8 +200,7 @@ final class RecordedCommands {
                 .thenCompose(result -> keeper.isStarted() && isWorthRecording.test(result)
                         ? record(given.get(), result)
                         : CompletableFuture.completedFuture(null))
-                .thenCompose(any -> call)
-                ;
+                .thenCompose(any -> call);
         // A timeout of the application's future withdraws the call too.
         var unused = recorded.whenComplete((value, failure) -> call.cancel(false));
         return new Tasks(world).publish(afterRecording, recorded);
@@ -235,7 +231,9 @@ final class RecordedCommands {
             case UNKNOWN -> "Outcome unknown. ";
         };
         record(
-                given.with(Field.CODE, result.status()).with(Field.CAUSE, code == Reason.NONE ? "" : code).with(Field.DETAIL, result.sentence()),
+                given.with(Field.CODE, result.status())
+                        .with(Field.CAUSE, code == Reason.NONE ? "" : code)
+                        .with(Field.DETAIL, result.sentence()),
                 JournalEvent.Type.COMMAND,
                 (outcome + result.sentence()).strip());
         // The process may exit as soon as it has the result.

@@ -78,9 +78,7 @@ final class SeenHost extends HostView {
         private static Map<String, String> failedMoves(Manifest manifest) {
             Map<String, String> moves = new TreeMap<>();
             for (Answer answer : manifest.answers()) {
-                if (answer.kind() == Answer.Kind.REFUSED
-                        && !answer.words().isBlank()
-                        && !answer.isBusy()) {
+                if (answer.kind() == Answer.Kind.REFUSED && !answer.words().isBlank() && !answer.isBusy()) {
                     moves.put(
                             answer.vm().uuid().toString(),
                             Integer.toString(answer.permit().host()));

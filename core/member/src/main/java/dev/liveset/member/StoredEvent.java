@@ -69,7 +69,7 @@ final class StoredEvent {
 
     private static CommandResult result(JournalEntry entry) {
         return entry.constant(Field.CODE, CommandResult.Status.values())
-                .map(status -> new CommandResult(status, reason(status), entry.get(Field.DETAIL)))
+                .map(status -> new CommandResult(status, reason(entry, status), entry.get(Field.DETAIL)))
                 .orElse(null);
     }
 
@@ -102,8 +102,9 @@ final class StoredEvent {
     }
 
     /** Release 0.7.0 has stored only the words. */
-    private Reason reason(CommandResult.Status status) {
+    private static Reason reason(JournalEntry entry, CommandResult.Status status) {
         return entry.constant(Field.CAUSE, Reason.values())
-                .orElseGet(() -> status == CommandResult.Status.DONE ? Reason.NONE : Refusal.reasonIn(entry.get(Field.DETAIL)));
+                .orElseGet(() ->
+                        status == CommandResult.Status.DONE ? Reason.NONE : Refusal.reasonIn(entry.get(Field.DETAIL)));
     }
 }

@@ -41,7 +41,9 @@ final class UpdateCalls {
     }
 
     static SeenHost host(UUID id, PoolView view) {
-        return ((SeenPool) view).seenHost(id).orElseThrow(() -> Refusal.NO_HOST.of(id).failure(LivesetException.Code.INVALID_LOCALHOST_STATE));
+        return ((SeenPool) view)
+                .seenHost(id)
+                .orElseThrow(() -> Refusal.NO_HOST.of(id).failure(LivesetException.Code.INVALID_LOCALHOST_STATE));
     }
 
     /** Calls the application's {@link Patcher}. */

@@ -45,7 +45,8 @@ final class UpdateLease {
                     0,
                     0,
                     0);
-            calls.command(() -> UpdateNotes.of(calls.pool.operations()).noteUpdate(over)).orThrow();
+            calls.command(() -> UpdateNotes.of(calls.pool.operations()).noteUpdate(over))
+                    .orThrow();
         }
     }
 
@@ -62,7 +63,8 @@ final class UpdateLease {
         renew(note);
         String why;
         try {
-            CommandResult result = calls.command(() -> UpdateNotes.of(calls.pool.operations()).noteUpdate(note));
+            CommandResult result =
+                    calls.command(() -> UpdateNotes.of(calls.pool.operations()).noteUpdate(note));
             why = result.status() == CommandResult.Status.DONE ? "" : result.sentence();
         } catch (LivesetException e) {
             why = e.getMessage();

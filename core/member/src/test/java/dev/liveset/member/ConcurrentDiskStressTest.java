@@ -87,7 +87,12 @@ class ConcurrentDiskStressTest {
             if (round % 3 == 1) {
                 for (Member member : members) {
                     if (member.master().equals(Optional.of(member.id()))) {
-                        MemberAccess.of(member).host().requests().yieldMaster(Duration.ofSeconds(1)).get().orThrow();
+                        MemberAccess.of(member)
+                                .host()
+                                .requests()
+                                .yieldMaster(Duration.ofSeconds(1))
+                                .get()
+                                .orThrow();
                     }
                 }
             }

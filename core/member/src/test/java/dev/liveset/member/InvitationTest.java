@@ -108,8 +108,7 @@ class InvitationTest {
             assertEquals(keys.text(), join(once, b).keys().text());
             assertEquals(b.id, join(once, b).id());
             assertRefused("already been used", () -> join(once, machine("c")));
-            member.operations().setHost(b.id, Map.of("rack", "r2"))
-                    .join();
+            member.operations().setHost(b.id, Map.of("rack", "r2")).join();
 
             TestMachine spare = machine("b");
             assertRefused("another address", () -> join(Invitation.forAny(1, keys, Instant.MAX), spare));
@@ -120,7 +119,12 @@ class InvitationTest {
             assertEquals(List.of(spare.address), member.config().host(1).addresses());
             assertEquals(
                     "r2",
-                    MemberAccess.of(member).status().orElseThrow().table().hostAttributes(1).get(Attribute.RACK));
+                    MemberAccess.of(member)
+                            .status()
+                            .orElseThrow()
+                            .table()
+                            .hostAttributes(1)
+                            .get(Attribute.RACK));
             assertEquals(Set.of(a.id, b.id), member.hosts());
         }
     }

@@ -222,7 +222,8 @@ class MemberErrorsTest {
 
     @Test
     void shouldCarryOnAfterAnErrorInACallback() {
-        CompletableFuture<Void> failed = MemberAccess.of(member).host().requests().report().thenRun(() -> failOnce(new AtomicBoolean(true)));
+        CompletableFuture<Void> failed =
+                MemberAccess.of(member).host().requests().report().thenRun(() -> failOnce(new AtomicBoolean(true)));
         assertThrows(CompletionException.class, failed::join);
         assertWhole("an error in a callback");
     }

@@ -13,7 +13,11 @@ import org.junit.jupiter.api.Test;
 class ValueTextTest {
     @Test
     void shouldSendAVmsSettingsUnderTheKeysThatTheLastReleaseKnows() {
-        VmSpec vm = VmSpec.builder(new UUID(1, 1), "db").memoryMib(1).onMaintenance(OnMaintenance.STOP).staysPut(true).build();
+        VmSpec vm = VmSpec.builder(new UUID(1, 1), "db")
+                .memoryMib(1)
+                .onMaintenance(OnMaintenance.STOP)
+                .staysPut(true)
+                .build();
 
         Line line = ValueText.with(Line.of("vm protect"), vm).build();
 

@@ -68,7 +68,8 @@ public record CommandPacket(
     public CommandPacket answer(Ticket fresh, CommandResult result) {
         State outcome = State.valueOf(result.status().name());
         Reason code = result.warning().orElse(result.reason());
-        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, result.sentence(), code, result.unchangedIn());
+        return new CommandPacket(
+                to, from, incarnation, number, fresh, null, outcome, result.sentence(), code, result.unchangedIn());
     }
 
     /** Returns the result in a final answer. */

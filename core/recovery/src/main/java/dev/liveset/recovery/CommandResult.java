@@ -42,7 +42,7 @@ public final class CommandResult {
 
     private final Status status;
     private final String sentence;
-    
+
     /** The reason, or on success the warning. */
     private final Reason code;
 

@@ -47,7 +47,8 @@ class ExportLinesTest {
                 .haltedStaysDown(true)
                 .build();
         VmRecord runs = special.record(POOL).withDesired(true).withAssignment(new Permit(1, 1, 0, 1));
-        String text = ExportLines.HEADING + ExportLines.write(plain.record(POOL), POOL) + "\nhost alpha rack=a\n" + ExportLines.write(runs, POOL);
+        String text = ExportLines.HEADING + ExportLines.write(plain.record(POOL), POOL) + "\nhost alpha rack=a\n"
+                + ExportLines.write(runs, POOL);
 
         List<ExportLines.Entry> read = ExportLines.read(text.lines().toList(), POOL);
         assertEquals(List.of(new ExportLines.Entry(plain, false), new ExportLines.Entry(special, true)), read);
@@ -72,7 +73,8 @@ class ExportLinesTest {
         assertEquals(VmSpec.NO_HOST, VmSpec.of(cleared, smaller).allowedHosts());
         String text = ExportLines.write(cleared, smaller);
         assertEquals(
-                cleared, ExportLines.read(text.lines().toList(), smaller).get(0).vm().record(smaller));
+                cleared,
+                ExportLines.read(text.lines().toList(), smaller).get(0).vm().record(smaller));
     }
 
     @Test
@@ -80,7 +82,9 @@ class ExportLinesTest {
         String vm = new VmId(1, 1) + " memory=5 ";
         assertEquals(
                 Duration.ofDays(24),
-                ExportLines.readLine(vm + "delay=2073600000 name=web", POOL).vm().startDelay());
+                ExportLines.readLine(vm + "delay=2073600000 name=web", POOL)
+                        .vm()
+                        .startDelay());
         assertThrows(LivesetException.class, () -> ExportLines.readLine(vm + "order=4294967297 name=web", POOL));
     }
 
@@ -109,8 +113,8 @@ class ExportLinesTest {
                 id + " memory=5 name=C:\\web",
                 "write a backslash twice");
         mistakes.forEach((line, expected) -> {
-            LivesetException refused =
-                    assertThrows(LivesetException.class, () -> ExportLines.read(List.of("# VMs", "", line), POOL), line);
+            LivesetException refused = assertThrows(
+                    LivesetException.class, () -> ExportLines.read(List.of("# VMs", "", line), POOL), line);
             assertTrue(refused.getMessage().startsWith("Line 3 "), refused::getMessage);
             assertTrue(refused.getMessage().contains(expected), refused::getMessage);
         });
@@ -133,6 +137,11 @@ class ExportLinesTest {
 
         assertEquals(
                 "failback=yes prefer=0,2 together=4",
-                ExportLines.read(lines, other).get(0).vm().record(other).attributes().text());
+                ExportLines.read(lines, other)
+                        .get(0)
+                        .vm()
+                        .record(other)
+                        .attributes()
+                        .text());
     }
 }

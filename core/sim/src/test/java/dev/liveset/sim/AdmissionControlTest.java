@@ -57,12 +57,21 @@ class AdmissionControlTest {
     }
 
     private VmId define(int number, long gib, Protection protection) {
-        done(member.operations().add(new VmId(0, number).uuid(), "vm" + number, gib << 10, Map.of("protection", protection == Protection.RESTART ? "restart" : "none")));
+        done(member.operations()
+                .add(
+                        new VmId(0, number).uuid(),
+                        "vm" + number,
+                        gib << 10,
+                        Map.of("protection", protection == Protection.RESTART ? "restart" : "none")));
         return new VmId(0, number);
     }
 
     private CompletableFuture<CommandResult> start(VmId vm, int host) {
-        return (host < 0 ? member.operations().start(vm.uuid()) : member.operations().start(vm.uuid(), pool.hosts().get(host).id())).written();
+        return (host < 0
+                        ? member.operations().start(vm.uuid())
+                        : member.operations()
+                                .start(vm.uuid(), pool.hosts().get(host).id()))
+                .written();
     }
 
     private VmId run(int number, long gib, int host) {
@@ -94,7 +103,10 @@ class AdmissionControlTest {
         String example = "after a loss of h1 there is no place for vm1.";
         VmId extra = define(5, 2, Protection.UNPROTECTED);
         assertBreaks(Status.REFUSED, "after a loss of", start(extra, 2));
-        assertBreaks(Status.REFUSED, example, member.operations().migrate(second.uuid(), member.id()).written());
+        assertBreaks(
+                Status.REFUSED,
+                example,
+                member.operations().migrate(second.uuid(), member.id()).written());
         assertBreaks(
                 Status.REFUSED,
                 "after a loss of",
@@ -104,7 +116,10 @@ class AdmissionControlTest {
         assertBreaks(
                 Status.REFUSED,
                 "after a loss of",
-                MemberAccess.of(pool.member("h1")).host().requests().submit(new Command.ForPool(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY)))));
+                MemberAccess.of(pool.member("h1"))
+                        .host()
+                        .requests()
+                        .submit(new Command.ForPool(PoolCommand.edit(copied, Set.of(VmSetting.MEMORY)))));
         done(member.operations().update(new VmId(0, 4).uuid(), vm -> vm.memoryMib(2 << 10)));
         done(start(extra, 0));
         pool.run(Duration.ofSeconds(3));

@@ -73,7 +73,8 @@ class DrainingMasterTest {
 
     @Test
     void shouldAcceptCommandsIfNoOtherHostStandsForElection() {
-        others.forEach(host -> pool.await(MemberAccess.of(host.member()).host().requests().submit(new Command.RequestMaster(false))));
+        others.forEach(host ->
+                pool.await(MemberAccess.of(host.member()).host().requests().submit(new Command.RequestMaster(false))));
         drain(master);
 
         UUID vm = loseLastHost();

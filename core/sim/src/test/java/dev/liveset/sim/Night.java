@@ -238,8 +238,10 @@ final class Night {
     /** Returns where the VMs are once the moves under way have ended. */
     private Map<Guest, Integer> intendedLayout() {
         Map<Guest, Integer> layout = judge.layout();
-        PoolTable table =
-                MemberAccess.of(kit.hosts().get(master()).member()).status().orElseThrow().table();
+        PoolTable table = MemberAccess.of(kit.hosts().get(master()).member())
+                .status()
+                .orElseThrow()
+                .table();
         layout.replaceAll((guest, on) -> {
             VmRecord vm = table.find(VmId.of(guest.id()));
             return (vm.move() == null ? vm.assignment() : vm.move()).host();

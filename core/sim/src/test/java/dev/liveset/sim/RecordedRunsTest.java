@@ -93,7 +93,8 @@ class RecordedRunsTest {
     @SuppressWarnings("deprecation") // The released listener must not get the reports either.
     void shouldRecordACrashRightAfterTheStartAndTellNoListener() {
         List<PoolEvent> heard = new ArrayList<>();
-        pool.eachHost((host, member) -> member.customize(agent -> HostBuilder.of(agent).observer(heard::add)));
+        pool.eachHost((host, member) ->
+                member.customize(agent -> HostBuilder.of(agent).observer(heard::add)));
         UUID vm = begin("h3");
         pool.play("halt-vm 1");
         pass(20);

@@ -127,7 +127,12 @@ class StartAnywayTest {
     void shouldGiveItsReasonAndIgnoreWhatAnInterruptedOverrideHasLeft() {
         restore();
         VmRecord carrier = VmRecord.agile(VmId.of(db), "db", 1, VmRecord.Protection.RESTART);
-        pool.await(MemberAccess.of(pool.member("h3")).host().requests().submit(new Command.ForPool(PoolCommand.edit(carrier.withAttributes(Attributes.anyway(true)), Set.of(VmSetting.ATTRIBUTES))))).orThrow();
+        pool.await(MemberAccess.of(pool.member("h3"))
+                        .host()
+                        .requests()
+                        .submit(new Command.ForPool(PoolCommand.edit(
+                                carrier.withAttributes(Attributes.anyway(true)), Set.of(VmSetting.ATTRIBUTES)))))
+                .orThrow();
         pool.run(Duration.ofSeconds(3));
 
         assertEquals(

@@ -87,7 +87,8 @@ class TestPoolTest {
     void shouldFailOverThroughTheApplicationsHypervisorAndTellItsListener() {
         List<PoolEvent> events = new ArrayList<>();
         try (TestPool pool = TestPool.of(3)) {
-            pool.eachHost((host, member) -> member.vms(new Adapter(host), 8192).customize(agent -> HostBuilder.of(agent).observer(events::add)));
+            pool.eachHost((host, member) -> member.vms(new Adapter(host), 8192)
+                    .customize(agent -> HostBuilder.of(agent).observer(events::add)));
             UUID vm = pool.startVm("db1", "h3");
             assertEquals(Set.of(vm), pool.host("h3").runningVms());
             pool.play("power-off h3").runUntil(() -> pool.hostOf(vm).isPresent());
@@ -159,8 +160,9 @@ class TestPoolTest {
     void shouldNotSwallowAFailedAssertionInTheListener() {
         assertCaught(
                 "no host may be removed",
-                (host, member) -> member.customize(agent -> HostBuilder.of(agent).observer(
-                        event -> assertFalse(event instanceof PoolEvent.HostRemoved, "no host may be removed"))),
+                (host, member) -> member.customize(agent -> HostBuilder.of(agent)
+                        .observer(event ->
+                                assertFalse(event instanceof PoolEvent.HostRemoved, "no host may be removed"))),
                 pool -> pool.play("power-off h3").run(Duration.ofMinutes(1)));
     }
 
@@ -168,13 +170,12 @@ class TestPoolTest {
     void shouldRunOrdersReadinessChecksAndChangesOfTheMemberInVirtualTime() {
         List<String> checked = new ArrayList<>();
         try (TestPool pool = TestPool.of(3)) {
-            pool.eachHost((host, member) ->
-                    member.customize(agent -> HostBuilder.of(agent).readiness(vm -> checked.add(vm.name()), Duration.ofSeconds(2))));
+            pool.eachHost((host, member) -> member.customize(
+                    agent -> HostBuilder.of(agent).readiness(vm -> checked.add(vm.name()), Duration.ofSeconds(2))));
             UUID vm = pool.startVm("db1", "h3");
             Member member = pool.member("h1");
-            CommandResult moved = pool.await(member.operations()
-                    .migrate(vm, pool.host("h2").id())
-                    .done());
+            CommandResult moved = pool.await(
+                    member.operations().migrate(vm, pool.host("h2").id()).done());
             assertEquals(CommandResult.Status.DONE, moved.status(), moved::toString);
             assertTrue(checked.contains("db1"));
 

@@ -107,7 +107,11 @@ class UnmirroredVmTest {
         report("h1", false);
         assertEquals(-1, links.get("h3").find(db).orElseThrow().unmirroredHost());
         report("h2", false);
-        pool.await(MemberAccess.of(pool.member("h3")).host().requests().submit(new Command.ForPool(new PoolCommand.DefineVm(VmRecord.agile(db, "db", 512, VmRecord.Protection.RESTART)))));
+        pool.await(MemberAccess.of(pool.member("h3"))
+                .host()
+                .requests()
+                .submit(new Command.ForPool(
+                        new PoolCommand.DefineVm(VmRecord.agile(db, "db", 512, VmRecord.Protection.RESTART)))));
         assertEquals(1, links.get("h3").find(db).orElseThrow().unmirroredHost());
 
         report("h2", true);
@@ -121,7 +125,8 @@ class UnmirroredVmTest {
         assertEquals(List.of(Custody.ELSEWHERE, Custody.HERE, Custody.ELSEWHERE), custodies());
 
         PoolLink leaver = links.get("h2");
-        pool.await(pool.member("h3").operations().beginMaintenance(pool.host("h2").id()));
+        pool.await(
+                pool.member("h3").operations().beginMaintenance(pool.host("h2").id()));
         pool.run(Duration.ofSeconds(30));
         links.put("h2", leaver); // Its later agents do not join.
 

@@ -130,8 +130,7 @@ class VmCareTest {
     @Test
     void shouldFollowAGrownDefinitionDespiteAdmissionControl() {
         pool.await(operations().tolerate(1));
-        pool.await(pool.member("h3")
-                .operations().admissionControl(true));
+        pool.await(pool.member("h3").operations().admissionControl(true));
         memoryMib = 9000;
         pool.runUntil(() -> tolerated() == 0);
         assertEquals(9000, record().memoryMib());
@@ -191,7 +190,8 @@ class VmCareTest {
         assertTrue(pool.await(pool.member("h1").operations().stop(db.uuid()).done())
                 .sentence()
                 .contains("has not shut down in time"));
-        assertTrue(pool.journal().history(db.uuid()).stream().anyMatch(event -> event.message().contains("keeps running")));
+        assertTrue(pool.journal().history(db.uuid()).stream()
+                .anyMatch(event -> event.message().contains("keeps running")));
 
         pool.await(operations().update(db.uuid(), vm -> vm.attribute(Attribute.SHUTDOWN_TIMEOUT, "15 min")));
 

@@ -61,7 +61,13 @@ class ReleasedProgramsIT {
         Path consumer = examples.resolve("consumer");
         // The package "scheduler" of these tests builds a bare HostRuntime, which the changelog lists as a break.
         String tests = "src/test/java/org/example/stack/";
-        compile(consumer, "src/main/java/org", tests + "demo", tests + "modules", tests + "EmbeddingTest.java", tests + "Redeployment.java");
+        compile(
+                consumer,
+                "src/main/java/org",
+                tests + "demo",
+                tests + "modules",
+                tests + "EmbeddingTest.java",
+                tests + "Redeployment.java");
         runTests(consumer, "org.example.stack.demo.DemoTest", "org.example.stack.modules.ModulesTest");
     }
 

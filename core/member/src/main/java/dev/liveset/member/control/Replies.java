@@ -61,7 +61,8 @@ public final class Replies {
     private static LivesetException failure(Line line) {
         String message = line.text("message");
         Reason reason = line.constant("reason", Reason.class, Reason.OTHER);
-        LivesetException.Code code = line.constant("code", LivesetException.Code.class, LivesetException.Code.INVALID_LOCALHOST_STATE);
+        LivesetException.Code code =
+                line.constant("code", LivesetException.Code.class, LivesetException.Code.INVALID_LOCALHOST_STATE);
         return line.flag("unknown")
                 ? LivesetException.outcomeUnknown(reason, message, null)
                 : new LivesetException(code, reason, message, null);

@@ -44,8 +44,9 @@ final class LastListing {
         isHere = true;
         state = sight == null ? VmState.RUNNING : sight.state();
         memoryMib = sight == null ? 0 : Math.max(0, sight.memoryMib());
-        diskError =
-                sight == null || state == VmState.CRASHED && !sight.diskHangs() ? VmSight.DiskError.NONE : sight.diskError();
+        diskError = sight == null || state == VmState.CRASHED && !sight.diskHangs()
+                ? VmSight.DiskError.NONE
+                : sight.diskError();
     }
 
     void onFoundArriving() {

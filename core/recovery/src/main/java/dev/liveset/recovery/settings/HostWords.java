@@ -35,7 +35,9 @@ public final class HostWords {
                 return index;
             }
         }
-        throw Refusal.NO_HOST_NAMED.of(name, String.join(", ", pool.names(pool.allHosts()))).failure(LivesetException.Code.INVALID_CONFIG);
+        throw Refusal.NO_HOST_NAMED
+                .of(name, String.join(", ", pool.names(pool.allHosts())))
+                .failure(LivesetException.Code.INVALID_CONFIG);
     }
 
     static String list(long hosts, PoolConfig pool) {

@@ -316,7 +316,8 @@ final class Procedures {
                 .filter(host -> host.isOnline() && host.process().master() == host.index())
                 .findFirst()
                 .orElse(pool.host(0));
-        return isDone(console.ask(master, member -> MemberAccess.of(member).host().requests().yieldMaster(Duration.ofSeconds(10))));
+        return isDone(console.ask(
+                master, member -> MemberAccess.of(member).host().requests().yieldMaster(Duration.ofSeconds(10))));
     }
 
     CompletableFuture<Boolean> changeKey() {

@@ -209,7 +209,8 @@ class CommandAnswersTest extends SmallPool {
         pass(5);
 
         assertEquals(before, member.journal().history());
-        assertEquals(table, MemberAccess.of(member).status().orElseThrow().table().sequence());
+        assertEquals(
+                table, MemberAccess.of(member).status().orElseThrow().table().sequence());
     }
 
     @Test
@@ -220,7 +221,8 @@ class CommandAnswersTest extends SmallPool {
         done(operations().tolerate(1));
 
         for (String host : List.of("h1", "h2", "h3")) {
-            CommandResult started = done(pool.member(host).operations().start(WEB).done());
+            CommandResult started =
+                    done(pool.member(host).operations().start(WEB).done());
             assertTrue(started.sentence().contains("its target is 1"));
             assertEquals(Optional.of(Reason.BREAKS_FAILOVER_PLAN), started.warning());
             assertEquals(Reason.NONE, started.reason());
@@ -235,7 +237,9 @@ class CommandAnswersTest extends SmallPool {
     void shouldNotTakeAReasonFromTheNameOfAVm() {
         run(db(1024).name("Too many commands are under way; wait for their answers first."), "h3");
         for (String host : List.of("h1", "h2", "h3")) {
-            assertEquals(Reason.WRONG_STATE, pool.await(pool.member(host).operations().remove(DB)).reason());
+            assertEquals(
+                    Reason.WRONG_STATE,
+                    pool.await(pool.member(host).operations().remove(DB)).reason());
         }
     }
 
@@ -375,8 +379,12 @@ class CommandAnswersTest extends SmallPool {
         pass(5);
 
         Map<String, String> after = Setting.valuesOf(view("h1"));
-        Setting.of(Attribute.Scope.POOL).forEach(setting -> assertNotEquals(before.get(setting.key()), after.get(setting.key()), setting.key()));
-        assertEquals(List.of("auto", "5", "majority"), List.of(after.get("rebalance"), after.get("moves-at-once"), after.get("policy")));
+        Setting.of(Attribute.Scope.POOL)
+                .forEach(
+                        setting -> assertNotEquals(before.get(setting.key()), after.get(setting.key()), setting.key()));
+        assertEquals(
+                List.of("auto", "5", "majority"),
+                List.of(after.get("rebalance"), after.get("moves-at-once"), after.get("policy")));
         assertThrows(LivesetException.class, () -> operations().movesAtOnce(9));
     }
 }

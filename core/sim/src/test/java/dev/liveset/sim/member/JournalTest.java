@@ -277,7 +277,8 @@ class JournalTest {
     void shouldServeEveryListenerUntilItIsRemoved() {
         List<PoolEvent> first = new ArrayList<>();
         List<PoolEvent> second = new ArrayList<>();
-        pool.eachHost((host, member) -> member.customize(agent -> HostBuilder.of(agent).observer(first::add).observer(second::add)));
+        pool.eachHost((host, member) -> member.customize(
+                agent -> HostBuilder.of(agent).observer(first::add).observer(second::add)));
         pass(2);
         List<Runnable> executor = new ArrayList<>();
         List<JournalEvent> later = new ArrayList<>();

@@ -84,10 +84,13 @@ class MemberApiTest {
         PoolOperations operations = member.operations();
         done(operations.update(vm.uuid(), values -> values.order(7)));
         pool.run(Duration.ofSeconds(5));
-        VmSpec edited = VmSpec.of(MemberAccess.of(member).host().status().table().find(vm), member.config());
+        VmSpec edited =
+                VmSpec.of(MemberAccess.of(member).host().status().table().find(vm), member.config());
         assertEquals(List.of("db1", 1024L, 7), List.of(edited.name(), edited.memoryMib(), edited.order()));
 
-        assertEquals(CommandResult.Status.REFUSED, pool.await(operations.remove(vm.uuid())).status());
+        assertEquals(
+                CommandResult.Status.REFUSED,
+                pool.await(operations.remove(vm.uuid())).status());
         done(operations.stop(vm.uuid()).done());
         done(operations.remove(vm.uuid()));
         pool.run(Duration.ofSeconds(5));
@@ -141,7 +144,8 @@ class MemberApiTest {
         pool.play("disarm h3", "5 power-off h3", "90 expect-no-vm 1");
         Member member = pool.member("h1");
         assertEquals(Fate.Kind.SILENT_BUT_UNARMED, member.fate(id("h3")).kind());
-        assertTrue(pool.await(member.view()).vm(vm).orElseThrow().whyNotRunning().isPresent());
+        assertTrue(
+                pool.await(member.view()).vm(vm).orElseThrow().whyNotRunning().isPresent());
         done(member.operations().confirmOff(id("h3")));
         pool.runUntil(() -> pool.hostOf(vm).isPresent());
     }

@@ -14,8 +14,10 @@ import org.junit.jupiter.api.Test;
 class VmVerbsTest {
     private static CommandResult.Status waitAfter(Why earlyAnswer) {
         CompletableFuture<CommandResult> done = CompletableFuture.completedFuture(CommandResult.OK);
-        CommandResult early = new CommandResult(CommandResult.Status.UNKNOWN, earlyAnswer.reason(), earlyAnswer.sentence());
-        VmOrder order = new TrackedOrder(done, (limit, mayEndEarly) -> mayEndEarly ? CompletableFuture.completedFuture(early) : done);
+        CommandResult early =
+                new CommandResult(CommandResult.Status.UNKNOWN, earlyAnswer.reason(), earlyAnswer.sentence());
+        VmOrder order = new TrackedOrder(
+                done, (limit, mayEndEarly) -> mayEndEarly ? CompletableFuture.completedFuture(early) : done);
         return VmVerbs.await(order, Duration.ofMinutes(3)).join().status();
     }
 

@@ -162,7 +162,8 @@ public final class DomainAdoption {
         CommandResult started = pool.startHere(domain.id());
         return started.status() == CommandResult.Status.DONE
                 ? started
-                : started.withSentence(started.sentence() + " The VM keeps running, but is not protected yet. Try again.");
+                : started.withSentence(
+                        started.sentence() + " The VM keeps running, but is not protected yet. Try again.");
     }
 
     private CommandResult add(Domain domain) throws IOException, InterruptedException {
