@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.TimingPresets;
+import dev.liveset.Timings;
+import dev.liveset.daemon.support.TestPool;
 import dev.liveset.io.Finding;
+import dev.liveset.member.FailoverTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +50,17 @@ class SetupTest {
         assertTrue(Checkup.advice("balanced", slow, TimingPresets.patient())
                 .fix()
                 .endsWith("liveset ha timings balanced"));
+    }
+
+    @Test
+    void shouldAdviseAQuickHostToUseResponsiveTimings() {
+        MeasuredTimes quick = MeasuredTimes.parse(
+                "times", List.of("statefile-latency 5 1000", "pause 5 1000", "heartbeat-lateness 5 1000"));
+        Timings current = TimingPresets.balanced();
+        String preset = FailoverTime.of(TestPool.POOL.withTimings(current))
+                .fastestPreset(quick, timings -> Checkup.suitsDaemon(timings, current))
+                .orElseThrow();
+        assertTrue(Checkup.advice(preset, quick, current).fix().endsWith("liveset ha timings responsive"));
     }
 
     @Test
