@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Measures failovers on three emulated machines with Liveset and with Pacemaker, Corosync and SBD, both on defaults and
-# both tuned. A round takes about five minutes on two idle cores. The packages are only unpacked, into a disk for those
+# both tuned. A round cuts the master and another host, and takes about ten minutes on two idle cores. The packages are only unpacked, into a disk for those
 # machines.
-# usage: failover.sh [ROUNDS]   Five by default.
+# usage: failover.sh [ROUNDS [SET-UP [TIMINGS]]]
+# By default: five rounds, both set-ups (Default and Tuned), and the timings of "pool create" as Liveset's default.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -58,8 +59,8 @@ trap '(($? == 0)) || echo "The benchmark has failed; see $LOG" >&2' EXIT
 [[ -f $PEER/usr.img ]] || make_disk >>"$LOG" 2>&1
 rm -f "$RESULTS"
 status=0
-mvn -q -Pe2e verify -pl examples -am -Dit.test=BesidePacemakerE2E -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dliveset.rounds="${1:-5}" >>"$LOG" 2>&1 || status=$?
+mvn -q -Pe2e verify -pl examples -am -Dit.test="BesidePacemakerE2E#*${2:-With}*" -Dfailsafe.failIfNoSpecifiedTests=false \
+    -Dliveset.rounds="${1:-5}" ${3:+"-Dliveset.timings=$3"} >>"$LOG" 2>&1 || status=$?
 echo "Median seconds from a power cut until the start call / until the VM's first write. $RESULTS lists each cut."
 summarize <"$RESULTS"
 exit "$status"

@@ -89,17 +89,17 @@ public final class CliPool {
         }
     }
 
-    /** Starts a pool with the unit's options, {@code balanced} timings, a key and idle VMs, and turns HA on. */
-    public void startAsShipped(String... optionsOfFirstHost) throws Exception {
+    /** Starts a pool with the unit's options, a key and idle VMs, and turns HA on. */
+    public void startAsShipped(String timings, String... optionsOfFirstHost) throws Exception {
         program("vm", WITNESS);
         program("key", "5e".repeat(32) + "\n");
         form(PackagedTool.asInTheUnit(), """
                 vms        = 250
-                timings    = balanced
+                timings    = %2$s
                 memory     = 32 GiB
                 key-file   = %1$s/key
                 vm-program = %1$s/vm
-                """.formatted(directory));
+                """.formatted(directory, timings));
         for (LocalHost host : hosts) {
             host.startDaemon(host == hosts.get(0) ? optionsOfFirstHost : new String[0]);
         }

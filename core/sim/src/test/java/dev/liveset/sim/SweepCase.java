@@ -22,13 +22,16 @@ record SweepCase(
     private static final Pattern NAME = Pattern.compile(
             "([2-9]|[1-5][0-9]|6[0-4])/(xenserver|majority)/([a-z]+)/([a-z-]+)(?::h([1-9][0-9]?))?/(total|[0-9.]+)/([0-9]+)");
 
+    private static final List<String> PRESETS = List.of(
+            System.getProperty("liveset.sweep.timings", "balanced,patient").split(",", -1));
+
     /** Returns every case for a seed. Any seed but 1 draws each degree from between it and the one before. */
     static List<SweepCase> all(long seed) {
         Random random = new Random(seed);
         List<SweepCase> cases = new ArrayList<>();
         for (int hosts : List.of(2, 3, 5)) {
             for (PoolConfig.Policy policy : PoolConfig.Policy.values()) {
-                for (String preset : List.of("balanced", "patient")) {
+                for (String preset : PRESETS) {
                     for (SweepFamily family : SweepFamily.values()) {
                         for (int host : family.hitsOneHost() ? List.of(0, hosts - 1) : List.of(-1)) {
                             new SweepCase(hosts, policy, preset, family, host, 0, seed).addDegrees(cases, random);

@@ -94,11 +94,12 @@ enum SweepFamily {
     /** Returns the degrees in rising order, in seconds or percent. */
     List<Double> degrees(Timings timings) {
         double scale = timeoutSeconds(timings) / 12;
+        double ofGrace = timings.storageGraceNanos() / 24e9;
         return switch (degrees) {
             case LATENCY -> times(0.1, 1, 3, 10, 20, 30, 40, 50, 80, 120, 200, 300);
             case LOSS -> times(1, 10, 30, 50, 70, 80, 90, 95, 99);
-            case ONSET -> times(scale, 2, 5, 10, 15, 20);
-            case SPREAD -> times(scale, 26, 30, 60, 90);
+            case ONSET -> times(ofGrace, 2, 5, 10, 15, 20);
+            case SPREAD -> times(ofGrace, 26, 30, 60, 90);
             case RECONNECTION -> times(1, 5, 15, 30, 45, 60);
             case STALL -> times(scale, 4, 10, 14, 18, 26, 34, 50, 120);
             case MOMENT -> times(timings.statefileIntervalNanos() / 1e9, 5, 10, 15, 20, 25, 30, 35, 40, 45, 50, 55, 60);

@@ -2,6 +2,7 @@ package dev.liveset.examples.machines;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.daemon.setup.PoolCreateCommand;
 import dev.liveset.examples.machines.Timeline.Entry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +17,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. Each power cut
- * hits the master, which takes longest to replace, and adds a line to {@link #RESULTS}, which
+ * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. Each round cuts
+ * the power of the master, and then of another host. Each cut adds a line to {@link #RESULTS}, which
  * {@code benchmarks/failover.sh} sums up.
  */
 @Tag("release")
 class BesidePacemakerE2E {
     private static final Path RESULTS = Path.of("target/machines/beside-pacemaker.txt");
     private static final int ROUNDS = Integer.getInteger("liveset.rounds", 2);
+    private static final String TIMINGS = System.getProperty("liveset.timings", PoolCreateCommand.USUAL_TIMINGS);
     private static final double SECONDS = 180;
 
     /** Longer than {@code fast}, because a new JVM on an emulated CPU stalls for more than its timeouts of 1.2 s. */
@@ -51,7 +53,7 @@ class BesidePacemakerE2E {
 
     @Test
     void shouldFailOverWithDefaultLiveset() throws Exception {
-        measureLiveset("default", "timings = balanced\n");
+        measureLiveset("default", "timings = " + TIMINGS + "\n");
     }
 
     @Test
@@ -92,6 +94,11 @@ class BesidePacemakerE2E {
         for (int round = 0; round < ROUNDS; round++) {
             pool.powerOn();
             cutPower(name + " master", cluster.settle(), pool);
+            pool.powerOn();
+            Machine master = cluster.settle();
+            List<Machine> others =
+                    pool.machines().stream().filter(other -> other != master).toList();
+            cutPower(name + " other", others.get(round % others.size()), pool);
         }
         assertEquals(List.of(), pool.record().overlaps(), "VMs that ran on two hosts at once");
     }

@@ -10,6 +10,7 @@ import dev.liveset.examples.CliPool;
 import dev.liveset.examples.LocalHost;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolClient;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSpec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,9 +20,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,12 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Restarts and kills a daemon beside six busy loops for each processor. It needs root for the unit's priority, and the
- * whole machine. {@code -Dliveset.busy.rounds} sets the length of the run.
+ * whole machine. {@code -Dliveset.busy.rounds} sets the length of the run, and {@code -Dliveset.busy.loops} the load.
  */
 @Tag("release")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class BusyHostIT {
     private static final int ROUNDS = Integer.getInteger("liveset.busy.rounds", 20);
+
+    private static final int LOOPS = Integer.getInteger("liveset.busy.loops", 6);
 
     /** The unit's {@code RestartSec}. */
     private static final long RESTART_MILLIS = 200;
@@ -46,23 +49,34 @@ class BusyHostIT {
     private final List<Process> loops = new ArrayList<>();
     private CliPool pool;
     private LocalHost beta;
+    private List<String> starts;
 
-    @BeforeEach
-    void startThePool() throws Exception {
+    private void startThePool(String timings, int guests) throws Exception {
         pool = new CliPool(directory);
-        pool.startAsShipped();
+        pool.startAsShipped(timings);
         beta = pool.hosts.get(1);
         try (PoolClient client = pool.client()) {
-            UUID vm = new UUID(1, 1);
             UUID host = client.view().get().host(beta.name).orElseThrow().id();
-            VmSpec spec = VmSpec.builder(vm, "db")
-                    .memoryMib(128)
-                    .prefer(Set.of(HostId.of(host)), false)
-                    .build();
-            client.operations().protect(spec).get().orThrow();
-            client.operations().start(vm).done().get().orThrow();
+            List<CompletableFuture<CommandResult>> started = new ArrayList<>();
+            for (int guest = 1; guest <= guests; guest++) {
+                UUID vm = new UUID(1, guest);
+                VmSpec spec = VmSpec.builder(vm, "db" + guest)
+                        .memoryMib(128)
+                        .prefer(Set.of(HostId.of(host)), false)
+                        .build();
+                started.add(client.operations()
+                        .protect(spec)
+                        .thenCompose(any -> client.operations().start(vm).done()));
+            }
+            for (CompletableFuture<CommandResult> start : started) {
+                start.get().orThrow();
+            }
         }
-        while (loops.size() < 6 * Runtime.getRuntime().availableProcessors()) {
+        starts = pool.starts();
+        assertEquals(
+                guests,
+                starts.stream().filter(start -> start.endsWith(" on beta")).count());
+        while (loops.size() < LOOPS * Runtime.getRuntime().availableProcessors()) {
             loops.add(new ProcessBuilder("sh", "-c", "while :; do :; done").start());
         }
     }
@@ -75,6 +89,7 @@ class BusyHostIT {
 
     @Test
     void shouldResetNoHost() throws Exception {
+        startThePool("balanced", 1);
         Random random = new Random(1);
         for (int round = 1; round <= ROUNDS; round++) {
             takeOver("a planned restart");
@@ -86,9 +101,27 @@ class BusyHostIT {
             }
             takeOver(round % 2 == 0 ? "two crashes" : "a crash");
         }
-        // A deadline that the last takeover has missed would pass now.
+        awaitMissedDeadline();
+    }
+
+    /** Every fourth crash follows an upgrade. These timings leave no time for a second crash during a takeover. */
+    @Test
+    void shouldResetNoHostWithResponsiveTimingsAndFiftyGuests() throws Exception {
+        startThePool("responsive", 50);
+        for (int round = 0; round < ROUNDS; round++) {
+            if (round % 4 == 0) {
+                takeOver("a planned restart");
+            }
+            crash();
+            takeOver("a crash");
+        }
+        awaitMissedDeadline();
+    }
+
+    private void awaitMissedDeadline() throws Exception {
         assertFalse(beta.daemon().waitFor(20, TimeUnit.SECONDS));
-        assertEquals(List.of("db on beta"), pool.starts());
+        pool.watch(Duration.ZERO);
+        assertEquals(starts, pool.starts());
     }
 
     private void crash() throws Exception {
@@ -111,6 +144,6 @@ class BusyHostIT {
             pool.watch(Duration.ofSeconds(2));
         }
         assertTrue(beta.daemon().isAlive(), beta.endOfLog());
-        assertEquals(List.of("db on beta"), pool.starts(), occasion);
+        assertEquals(starts, pool.starts(), occasion);
     }
 }

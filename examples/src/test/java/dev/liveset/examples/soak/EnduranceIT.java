@@ -66,7 +66,7 @@ class EnduranceIT {
     @BeforeEach
     void startThePool() throws Exception {
         pool = new CliPool(directory);
-        pool.startAsShipped("--page", String.valueOf(PORT));
+        pool.startAsShipped("balanced", "--page", String.valueOf(PORT));
         try (PoolClient client = pool.client()) {
             while (vms.size() < VMS) {
                 add(client.operations()).get().orThrow();

@@ -55,6 +55,9 @@ final class Year {
             int automaticMoves,
             List<String> log) {}
 
+    /** The timings that the pool has, except between two changes. */
+    static final String TIMINGS = System.getProperty("liveset.years.timings", "balanced");
+
     private final Random random;
     private final int hosts;
     private final TestPool kit;
@@ -174,6 +177,9 @@ final class Year {
                 .every(Duration.ofSeconds(3), this::look)
                 .start()
                 .slowBoots(Duration.ofSeconds(operator.between(30, 90)));
+        if (!TIMINGS.equals("balanced")) {
+            operator.must("ha timings", operator.operations().setPool("timings", TIMINGS));
+        }
         if (operator.oneIn(4)) {
             site.set(Fact.TARGET_CHOSEN, true);
             operator.must("ha tolerate", operator.operations().tolerate(1));

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. Years with an even seed
- * have automatic rebalancing, unless {@code -Dliveset.years.rebalance} turns it on or off for all.
+ * have automatic rebalancing, unless {@code -Dliveset.years.rebalance} turns it on or off for all. {@code
+ * -Dliveset.years.timings} names another preset.
  */
 @Tag("slow")
 class YearsTest {
