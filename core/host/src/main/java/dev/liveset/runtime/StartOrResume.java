@@ -87,6 +87,13 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
                 && !spec.watchdog().hasSurvivors();
     }
 
+    /** Whether a proof of this host's end is one of its machine's end. A configured boot id changes without a reboot. */
+    static boolean endsOnlyWithMachine(HostSpec spec) {
+        return spec.bootId() == null
+                && (spec.watchdog() == null
+                        || endsEveryVm(spec) && spec.watchdog().resetsMachine());
+    }
+
     private static boolean endsOnlyProcesses(HostSpec spec) {
         return endsEveryVm(spec) && !spec.watchdog().resetsMachine();
     }

@@ -1,6 +1,7 @@
 package dev.liveset.recovery;
 
 import dev.liveset.VmId;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -43,6 +44,22 @@ public interface PoolLink extends Supplier<Optional<Set<VmId>>> {
     /** Returns whether the host with this index has provably stopped with all its VMs, or was removed from the pool. */
     default boolean isFenced(int host) {
         return false;
+    }
+
+    /**
+     * Names this host's incarnation by the host's id, a dot and a number. Empty until this host has joined, after it has
+     * left, and if its watchdog would only end processes.
+     */
+    default Optional<String> incarnation() {
+        return Optional.empty();
+    }
+
+    /**
+     * Names the {@linkplain #incarnation incarnations} whose watchdog has provably fired, or whose machine a power fencer
+     * has switched off, and after which their host has shown no other. An operator's confirmation does not count.
+     */
+    default List<String> resetIncarnations() {
+        return List.of();
     }
 
     /**
