@@ -1,0 +1,255 @@
+package dev.liveset.io.nfs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Runs in the namespace of {@link DeadHostLocksTest}. In each story, a host with a locked image falls silent. The
+ * survivor reads the exported directory itself, and its calls go through a relay that can act between any two messages.
+ */
+final class DeadHostStories {
+    private static final int MESSAGES = 4;
+    private static final int STATUS_AT = 24;
+    private static final int CLID_INUSE = 10_017;
+    private static final int STARTS = 5;
+
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    private final String name;
+    private final String image;
+    private final Path witness;
+    private final FakeMachine survivor;
+    private final ScriptedClient survivorsMount;
+    private final ScriptedClient dead;
+    private final ServerSocket relay = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    private final AtomicInteger messages = new AtomicInteger();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<Integer, List<Step>> steps = new HashMap<>();
+    private final AtomicLong clock = new AtomicLong();
+    private final DeadHostLocks locks;
+
+    private volatile List<String> reset;
+    private volatile boolean isServerSilent;
+    private volatile boolean isRefused;
+    private volatile long nanosPerLook;
+    private volatile ScriptedClient booting;
+    private volatile ScriptedClient booted;
+
+    private DeadHostStories(Path work, String name) throws IOException {
+        this.name = name;
+        Path shared = work.resolve("pool");
+        image = Files.createFile(shared.resolve(name + ".img")).getFileName().toString();
+        survivor = FakeMachine.named("survivor", work.resolve(name), shared);
+        survivor.mount(FakeMachine.OPTIONS + ",port=" + relay.getLocalPort());
+        witness = Files.createDirectories(BootWitness.directory(shared)).resolve(name + ".1");
+        publish(name);
+        survivorsMount = new ScriptedClient("survivor-of-" + name).mounted();
+        dead = new ScriptedClient(name).mounted();
+        assertTrue(dead.lock(image) && dead.lock(shared.relativize(witness).toString()));
+        assertFalse(survivorsMount.lock(image));
+        reset = List.of(name + ".1");
+        locks = new DeadHostLocks(
+                survivor.root(), shared, () -> reset, warnings::add, () -> clock.addAndGet(nanosPerLook));
+        new Thread(this::relay).start();
+    }
+
+    private void publish(String host) throws IOException {
+        Files.writeString(witness, new NfsClient("Linux NFSv4.1 " + host, "127.0.0.1", relay.getLocalPort()).text());
+    }
+
+    public static void main(String[] arguments) {
+        try {
+            play(Path.of(arguments[0]));
+            System.out.println("All stories have passed.");
+        } catch (Exception | AssertionError e) {
+            e.printStackTrace(System.out);
+        }
+        System.exit(0);
+    }
+
+    private static void play(Path work) throws Exception {
+        DeadHostStories bystander = new DeadHostStories(work, "bystander");
+        new DeadHostStories(work, "dead").releasesTheLocksOfADeadHost();
+        for (int first = -1; first <= MESSAGES; first++) {
+            for (int second = first; second <= 2 * MESSAGES; second++) {
+                new DeadHostStories(work, "booting" + first + "to" + second).sparesAHostThatMountsAt(first, second);
+            }
+        }
+
+        DeadHostStories unproven = new DeadHostStories(work, "unproven");
+        unproven.reset = List.of();
+        unproven.waitsForTheLease(null);
+
+        DeadHostStories joining = new DeadHostStories(work, "joining");
+        joining.at(1, () -> joining.reset = List.of());
+        joining.waitsForTheLease(null);
+
+        DeadHostStories older = new DeadHostStories(work, "older");
+        Files.delete(older.witness);
+        older.waitsForTheLease("has published no NFS client name");
+
+        DeadHostStories twin = new DeadHostStories(work, "twin");
+        twin.publish("survivor");
+        twin.waitsForTheLease("the same name");
+
+        DeadHostStories third = new DeadHostStories(work, "third");
+        DeadHostStories namesake = new DeadHostStories(work, "namesake");
+        namesake.publish("third");
+        namesake.waitsForTheLease("two hosts have the client name");
+        third.assertUntouched();
+
+        DeadHostStories reinstalled = new DeadHostStories(work, "reinstalled");
+        Files.copy(reinstalled.witness, reinstalled.witness.resolveSibling("removed.1"));
+        reinstalled.releasesTheLocksOfADeadHost();
+
+        DeadHostStories paused = new DeadHostStories(work, "paused");
+        paused.nanosPerLook = 600_000_000;
+        paused.waitsForTheLease("may have booted meanwhile");
+
+        DeadHostStories refused = new DeadHostStories(work, "refused");
+        refused.isRefused = true;
+        refused.waitsForTheLease("refused with the NFS error " + CLID_INUSE);
+
+        DeadHostStories old = new DeadHostStories(work, "old");
+        old.survivor.mount(FakeMachine.OPTIONS.replace("4.1", "4.0"));
+        old.waitsForTheLease("before 4.1");
+
+        DeadHostStories renamed = new DeadHostStories(work, "renamed");
+        renamed.publish("unknown");
+        renamed.waitsForTheLease("does not know the client name");
+
+        DeadHostStories kerberos = new DeadHostStories(work, "kerberos");
+        kerberos.survivor.mount(FakeMachine.OPTIONS.replace("sec=sys", "sec=krb5"));
+        kerberos.waitsForTheLease("Kerberos");
+
+        DeadHostStories unanswered = new DeadHostStories(work, "unanswered");
+        unanswered.isServerSilent = true;
+        unanswered.waitsForTheLease("timed out");
+
+        bystander.assertUntouched();
+    }
+
+    private void releasesTheLocksOfADeadHost() throws Exception {
+        locks.releaseIfLocked(List.of(Files.createFile(survivor.shared().resolve(name + ".free"))));
+        assertEquals(0, messages.get(), "a call was sent although no lock was in the way");
+        for (int start = 0; start < STARTS; start++) {
+            locks.releaseIfLocked(List.of(survivor.shared().resolve(image)));
+        }
+        assertTrue(survivorsMount.lock(image), warnings::toString);
+        assertFalse(dead.hasSession());
+        assertEquals(List.of(), warnings);
+        beginMount();
+        endMount();
+        assertTrue(booted.hasSession());
+    }
+
+    /**
+     * The two calls of the machine's mount come before these messages of the survivor, or before its start at -1. The
+     * pool does not learn of the boot, as when the daemon is disabled there.
+     */
+    private void sparesAHostThatMountsAt(int first, int second) throws Exception {
+        at(first, this::beginMount);
+        at(second, this::endMount);
+        runSteps(-1);
+        refuseStarts();
+        for (int unsent = 0; unsent <= second; unsent++) {
+            runSteps(unsent);
+        }
+        refuseStarts();
+        assertTrue(booted.hasSession(), name);
+        assertFalse(survivorsMount.lock(name + ".new"), name);
+        assertTrue(survivorsMount.lock(image), name);
+        assertTrue(second >= 0 || messages.get() == 0, "a call was sent for a machine that had booted");
+    }
+
+    private void beginMount() throws IOException {
+        booting = new ScriptedClient(name);
+    }
+
+    private void endMount() throws IOException {
+        booted = booting.mounted();
+        Files.createFile(survivor.shared().resolve(name + ".new"));
+        assertTrue(booted.lock(name + ".new"));
+    }
+
+    /** @param reason null if nothing must be said */
+    private void waitsForTheLease(String reason) throws Exception {
+        refuseStarts();
+        assertUntouched();
+        assertEquals(reason == null ? 0 : 1, warnings.size(), warnings::toString);
+        assertTrue(reason == null || warnings.get(0).contains(reason), warnings::toString);
+    }
+
+    private void assertUntouched() throws IOException {
+        assertTrue(dead.hasSession(), name);
+        assertFalse(survivorsMount.lock(image), name);
+    }
+
+    private synchronized void at(int message, Step step) {
+        steps.computeIfAbsent(message, any -> new ArrayList<>()).add(step);
+    }
+
+    private synchronized void runSteps(int message) throws Exception {
+        for (Step step : steps.getOrDefault(message, List.of())) {
+            step.run();
+        }
+        steps.remove(message);
+    }
+
+    private void refuseStarts() throws IOException {
+        for (int start = 0; start < STARTS; start++) {
+            locks.release();
+        }
+    }
+
+    private void relay() {
+        while (true) {
+            try (Socket client = relay.accept();
+                    Socket server = new Socket(InetAddress.getLoopbackAddress(), 2049)) {
+                while (!isServerSilent) {
+                    pass(client, server);
+                    pass(server, client);
+                }
+                client.getInputStream().readAllBytes();
+            } catch (IOException e) {
+                // The survivor has hung up.
+            } catch (Exception e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    private void pass(Socket from, Socket to) throws Exception {
+        DataInputStream in = new DataInputStream(from.getInputStream());
+        int header = in.readInt();
+        byte[] body = in.readNBytes(header & Integer.MAX_VALUE);
+        int message = messages.getAndIncrement();
+        runSteps(message);
+        if (isRefused && message % 2 == 1) {
+            ByteBuffer.wrap(body).putInt(STATUS_AT, CLID_INUSE);
+        }
+        to.getOutputStream()
+                .write(ByteBuffer.allocate(Integer.BYTES + body.length)
+                        .putInt(header)
+                        .put(body)
+                        .array());
+    }
+}
