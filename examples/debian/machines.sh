@@ -82,13 +82,15 @@ make_networks() {
     done
 }
 
+# usage: start_storage [LEASE-SECONDS]
 # NFS and iSCSI. The servers get their own /run, so that they cannot meet a service of the real machine.
 start_storage() {
+    local lease=${1:-20}
     mkdir -p "$RUN/nfs" "$RUN/ganesha"
     truncate -s 64M "$RUN/lun"
     cat >"$RUN/ganesha.conf" <<END
 NFS_CORE_PARAM { Protocols = 3, 4; Enable_NLM = false; Enable_RQUOTA = false; Mount_Path_Pseudo = true; }
-NFSv4 { Lease_Lifetime = 20; Grace_Period = 25; RecoveryRoot = "$RUN/ganesha"; Only_Numeric_Owners = true; }
+NFSv4 { Lease_Lifetime = $lease; Grace_Period = $((lease + 5)); RecoveryRoot = "$RUN/ganesha"; Only_Numeric_Owners = true; }
 EXPORT { Export_Id = 1; Path = "$RUN/nfs"; Pseudo = /export/pool; Access_Type = RW; Squash = No_Root_Squash;
          SecType = sys; Attr_Expiration_Time = 0; FSAL { Name = VFS; } }
 END
