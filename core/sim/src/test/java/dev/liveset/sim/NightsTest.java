@@ -14,7 +14,19 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Plays patch nights. {@code -Dliveset.nights=1-300} chooses the seeds, and a single seed prints its log. */
+/**
+ * Plays patch nights. {@code -Dliveset.nights=1-300} chooses the seeds, and a single seed prints its log.
+ *
+ * <p>A seed gives a pool of 2 to 64 hosts with the shipped defaults. It is filled up to what the loss of one host
+ * allows, with mixed sizes and rules, and with VMs that are pinned, unprotected, unable to migrate or in a backup. Of 16
+ * or more hosts, only the master and one other are updated. A host is left out if the test's own packing finds no room
+ * for its VMs.
+ *
+ * <p>A refusal, a needless stop, a false event or alert, and a VM that could return but does not each fail the night. So
+ * does taking more than 1.2 times what the links, boots and rejoins need. If a host dies, every protected VM that has
+ * room must run. A plan must name what then happens to each VM. After a patch that breaks its host, no further host may
+ * be begun once the pool could know, and the update must name the cause and resume after the repair.
+ */
 @Tag("slow")
 class NightsTest {
     @Test

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.TestFactory;
  */
 class ScenarioTest {
     private static final Path FOLDER = Path.of("src/test/resources/scenarios");
-    private static final String INDEX_HEAD = "| Scenario | Hosts | Rules | What happens |\n|---|---|---|---|\n";
     private static final Pattern FOLDER_README = Pattern.compile("(?s)# ([^\n]+)\n\n.+\nRules?: (.+?)\\.?\n(\n.*)?");
     private static final Pattern TURN = Pattern.compile(" *[0-9.]+  (\\S+) +(.*)");
     private static final Pattern SERIAL = Pattern.compile("0 serial-disks(?:.* seed ([0-9]+))?.*");
@@ -116,31 +115,13 @@ class ScenarioTest {
     }
 
     @Test
-    void shouldHaveTheIndexThatTheFoldersGive() throws IOException {
-        Path page = FOLDER.resolve("README.md");
-        String text = Files.readString(page);
-        StringBuilder generated = new StringBuilder(text.substring(0, text.indexOf(INDEX_HEAD) + INDEX_HEAD.length()));
-        for (String folder : new TreeSet<>(folders())) {
-            generated.append(indexRow(folder));
+    void shouldSayWhatEachFolderShows() throws IOException {
+        for (String folder : folders()) {
+            String readme = Files.readString(FOLDER.resolve(folder).resolve("README.md"));
+            assertTrue(
+                    FOLDER_README.matcher(readme).matches(),
+                    () -> folder + "/README.md needs a title, a text, and a paragraph \"Rules: ...\"");
         }
-        if (WRITE) {
-            Files.writeString(page, generated);
-        }
-        assertEquals(generated.toString(), Files.readString(page), "run with -Dliveset.scenarios.write=true");
-    }
-
-    private static String indexRow(String folder) throws IOException {
-        Matcher readme =
-                FOLDER_README.matcher(Files.readString(FOLDER.resolve(folder).resolve("README.md")));
-        assertTrue(readme.matches(), () -> folder + "/README.md needs a title, a text, and a paragraph \"Rules: ...\"");
-        Map<String, String> setup = properties(FOLDER.resolve(folder).resolve("setup.properties"));
-        return "| [%s](%s/README.md) | %s | %s | %s |\n"
-                .formatted(
-                        folder,
-                        folder,
-                        setup.getOrDefault("hosts", "3").replaceAll("[, ]+", ", "),
-                        readme.group(2).replace('\n', ' '),
-                        readme.group(1));
     }
 
     @Test

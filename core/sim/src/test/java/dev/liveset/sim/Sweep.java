@@ -15,7 +15,24 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Checks that no degree of a fault costs more than the total failure of that part. TESTING.md says how to run it. */
+/**
+ * Checks that no degree of a fault costs more than the total failure of that part, on 2, 3 and 5 hosts and under both
+ * policies. The faults are slow storage, outages that reach the hosts one by one, stale mounts, packet loss, and
+ * failures during a move of the statefile, which must still end.
+ *
+ * <p>Each host runs a VM, and a healthy host starts or stops another one every 20 s. While the fault lasts:
+ *
+ * <ul>
+ *   <li>Only the sick host may be reset. For a link, or the network of two hosts, either end may be, but not both.
+ *   <li>No more VMs restart than after the total failure, which the sweep plays too.
+ *   <li>A VM is down for at most one watchdog timeout longer than after the total failure. Commands get 40 s more than
+ *       that. They need not work while all hosts have the fault.
+ * </ul>
+ *
+ * <p>Seed 1 has round degrees, and other seeds draw degrees between them. A case has a name such as
+ * {@code 3/xenserver/balanced/card-loss:h1/90/1}, which a pattern with {@code *} can select. The case
+ * {@code 5/xenserver/balanced/pool-random-latency/3.9/11} shows a known exception of FAULTS.md.
+ */
 final class Sweep {
     private static final long SECOND = 1_000_000_000L;
 

@@ -19,6 +19,20 @@ import org.junit.jupiter.api.Test;
  * Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. Years with an even seed
  * have automatic rebalancing, unless {@code -Dliveset.years.rebalance} turns it on or off for all. {@code
  * -Dliveset.years.timings} names another preset.
+ *
+ * <p>A year is one pool of 2 to 16 hosts that lives through 30 to 60 chores and faults, one in five of them during a
+ * maintenance. The operator does only what the manual says. The judge reads every journal event, and one host's view
+ * every three seconds. These findings fail a year, and {@code WRONG} marks them in its log:
+ *
+ * <ul>
+ *   <li>A false problem or reason: its condition in {@link Conditions} or {@link Reasons} must have held in the last 32
+ *       s, or 95 s with patient timings. A code that no episode can cause has a condition that never holds.
+ *   <li>A false or missing event, or a view that does not show it: see {@link Events}.
+ *   <li>A needless or missing page: see {@link Pages} and {@link Faults}.
+ *   <li>A needless refusal, reboot or reset: see {@link Operator} and {@link Judge}.
+ *   <li>With automatic rebalancing, a needed move that is left ten minutes after a repair, a VM that moves twice, a move
+ *       of one that the operator has placed, or a lower tolerated number. During a move, the target is enough.
+ * </ul>
  */
 @Tag("slow")
 class YearsTest {
