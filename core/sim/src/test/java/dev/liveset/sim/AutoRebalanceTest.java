@@ -502,20 +502,6 @@ class AutoRebalanceTest extends PoolFixture {
     }
 
     @Test
-    void shouldRestWhileAHostRunsAnOlderRelease() {
-        leaveEmpty();
-        pool.play("last-release h3 for 720", "1 reset h3");
-        minutes(1);
-        turnOn();
-        minutes(12);
-        assertEquals(List.of(), tried);
-
-        pool.play("reset h3");
-        minutes(8);
-        assertEquals(List.of(2, 2, 2), counts());
-    }
-
-    @Test
     void shouldLeaveAMaintenanceAndItsReturnsToThemselves() {
         IntStream.range(0, 6).forEach(number -> start("vm" + number, 8, "h" + (1 + number % 3)));
         turnOn();

@@ -18,8 +18,7 @@ class LastReleaseTest {
     private static final int SEEDS = Campaign.share(40);
 
     /**
-     * Two hosts of this release end and go on beside one that knows only what the last release did. Whatever goes wrong
-     * besides, nothing runs twice.
+     * Agents end and resume in a pool with one host of the last release. Whatever goes wrong besides, nothing runs twice.
      */
     @Test
     void shouldKeepEveryRuleWhileAgentsGoOnBesideAHostOfTheLastRelease() {
@@ -28,29 +27,12 @@ class LastReleaseTest {
             Schedule drawn = AgentRestarts.join(Schedule.random(SimPools.fast(3), SimSettings.rough(), seed));
             int old = (int) (seed % 3);
             List<SimAction> actions = new ArrayList<>(drawn.actions());
-            // An agent of the last release that ends with its watchdog running has no successor.
-            actions.removeIf(action -> action.host() == old
-                    && (action.verb() == Verb.RESTART_AGENT || action.verb() == Verb.RESTART_IN_STEP));
             SimAction installed = SimAction.of(0, Verb.LAST_RELEASE).on(old);
             actions.add(0, installed.lasting(drawn.endOfFaultsNanos()));
             RunReport report = new ScheduleRunner(drawn.withActions(actions), true).run();
-            if (!awaitsConfirmation(report, old)) {
-                assertNull(report.violation(), () -> String.join("\n", report.story()));
-            }
+            assertNull(report.violation(), () -> String.join("\n", report.story()));
             coverage.addAll(report.coverage());
         }
         assertTrue(coverage.count("agents that went on") > SEEDS / 2, () -> "" + coverage.count("agents that went on"));
-    }
-
-    /**
-     * The last release records no machine id. If its manifest is wiped too, the upgraded host must wait for an operator
-     * (PROTOCOL.md, <i>A newer boot ends the wait</i>), and the simulated one does not know this case.
-     */
-    private static boolean awaitsConfirmation(RunReport report, int old) {
-        String name = "h" + (old + 1);
-        String story = String.join("\n", report.story());
-        return String.valueOf(report.violation()).matches("Convergence .*: " + name + " is not at rest .*")
-                && story.contains("# wipe-manifest " + name)
-                && story.contains("on the master that " + name + " is dead");
     }
 }

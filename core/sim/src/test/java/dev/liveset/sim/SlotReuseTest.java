@@ -118,7 +118,7 @@ class SlotReuseTest {
                 1,
                 "12 leave h3",
                 "12 remove-host h3",
-                "30 last-release h2 for 40",
+                "30 older-release h2 for 40",
                 "30 reset h2",
                 "50 admit-host h3",
                 "55 power-on h3",

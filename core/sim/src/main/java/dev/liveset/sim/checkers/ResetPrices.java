@@ -64,6 +64,7 @@ final class ResetPrices {
                             LIVE_MOVES,
                             REMEMBER_ENDS,
                             LAST_RELEASE,
+                            NO_GOODBYE,
                             MOVE_BY_HAND,
                             STOP_BY_HAND,
                             PAUSE_VM,

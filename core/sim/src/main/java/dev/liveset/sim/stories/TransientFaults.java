@@ -136,6 +136,8 @@ public final class TransientFaults {
             case OTHER_HOSTS -> host(action).givenConfig().changeHosts(change);
             case OTHER_TIMINGS -> host(action).givenConfig().changeTimings(change);
             case LAST_RELEASE -> host(action).givenConfig().installLastRelease(change);
+            case OLDER_RELEASE -> host(action).givenConfig().installOlderRelease(change);
+            case NO_GOODBYE -> host(action).givenConfig().loseGoodbyes(change);
             case FILL_LOCAL_DISK -> host(action).files().fill(change);
             case FAIL_LOCAL_DISK -> host(action).files().fail(change);
             case LOSE_ANSWERS -> host(action).hypervisor().loseAnswers(change);

@@ -22,6 +22,8 @@ public final class GivenConfig {
     private int otherHosts;
     private int otherTimings;
     private int lastRelease;
+    private int olderRelease;
+    private int losesGoodbyes;
     private int refusesChanges;
     private int failsNextAgent;
     private int revision;
@@ -60,6 +62,16 @@ public final class GivenConfig {
         lastRelease += change;
     }
 
+    /** Installs a release from before the previous one, or the current one again. */
+    public void installOlderRelease(int change) {
+        olderRelease += change;
+    }
+
+    /** Starts or ends a fault in which new agents leave without a goodbye. */
+    public void loseGoodbyes(int change) {
+        losesGoodbyes += change;
+    }
+
     /** Starts or ends a fault in which the host's dry run refuses every new configuration. */
     public void refuseChanges(int change) {
         refusesChanges += change;
@@ -85,9 +97,10 @@ public final class GivenConfig {
         }
     }
 
-    /** Returns whether an agent that starts now runs the previous release. */
-    boolean isLastRelease() {
-        return lastRelease > 0;
+    /** Returns what an agent that starts now lacks, or null. */
+    LastRelease lastRelease() {
+        int missingFlags = olderRelease > 0 ? -1 : losesGoodbyes > 0 ? LastRelease.GOODBYE : 0;
+        return lastRelease > 0 || missingFlags != 0 ? new LastRelease(missingFlags) : null;
     }
 
     /** Returns whether an agent that starts now gets a different configuration from the other hosts. */
