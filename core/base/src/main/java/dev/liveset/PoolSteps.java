@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -292,27 +291,5 @@ public final class PoolSteps {
                 && one.ioBoundNanos() == other.ioBoundNanos()
                 && one.pauseBudgetNanos() == other.pauseBudgetNanos()
                 && one.drift() == other.drift();
-    }
-
-    /**
-     * Returns an id for a host that is being added to a running pool. The id sorts after all existing ids, which a pool
-     * needs only while some of its hosts run release 0.1.0. {@link PoolConfig#withHost} accepts any id.
-     *
-     * @param random a newly generated random id; it is returned unchanged if it already sorts last
-     */
-    public static HostId nextId(PoolConfig pool, HostId random) {
-        HostId last = Collections.max(pool.idsOf(pool.allHosts()));
-        if (random.compareTo(last) > 0) {
-            return random;
-        }
-        long first = Long.parseLong(last.value().substring(0, 8), 16) + 1;
-        if (first > 0xFFFF_FFFFL) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "The new host needs a higher id than host " + last
-                            + ", but none is left; let it replace a host that has left the pool.");
-        }
-        return new HostId(
-                String.format(Locale.ROOT, "%08x", first) + random.value().substring(8));
     }
 }

@@ -203,13 +203,4 @@ class PoolStepsTest {
                 "P", new Generation("5eed0000000000000000000000000002"), now.hosts(), QUICK, PoolConfig.Mode.STRICT);
         assertNotNull(PoolSteps.refusal(now, other, 0));
     }
-
-    @Test
-    void shouldFindAnIdBehindAllOthers() {
-        HostId random = new HostId("00000000000040008000000000000000");
-        HostId next = PoolSteps.nextId(now, random);
-
-        assertTrue(next.compareTo(now.host(2).id()) > 0);
-        assertEquals(random.value().substring(8), next.value().substring(8));
-    }
 }

@@ -120,11 +120,6 @@ public enum Refusal {
                     + "it wait."),
     WAITS_FOR_PLACE(Reason.NO_ROOM, "%s It will start as soon as a host can take it, unless you stop it."),
     NO_PLACE_AFTER_STOP(Reason.NO_ROOM, "VM %s was not restarted, because no host could start it again. %s"),
-    /** Only a master of 0.6.0 or earlier sends this. */
-    CANNOT_DRAIN(
-            Reason.NO_ROOM,
-            "Some VMs cannot move, so %s stays in the pool: no other host has room for %s, or may run it."
-                    + " Make room on other hosts, or shut these VMs down."),
     NO_ROOM_TO_RETURN(Reason.NO_ROOM, "%s is online, but other VMs take the room of these, which are not back: %s."),
     CANNOT_EVACUATE(Reason.NO_ROOM, "No other host can take %s."),
     /** Begins with XenServer's name for the refusal, which scripts look for. */

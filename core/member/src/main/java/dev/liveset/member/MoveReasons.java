@@ -146,15 +146,6 @@ final class MoveReasons {
                 : vm.whyNotRunning().map(Delay::of).orElseGet(() -> returning(vm, host));
     }
 
-    /** Explains a VM that was to return to this host, but has no home any more. */
-    Delay dropped(SeenVm vm, int host) {
-        return delay(
-                vm,
-                "is not back on",
-                host,
-                givenUp(vm, host, "the pool no longer brings it back", "Migrate it there."));
-    }
-
     /** Whether the master has found no way for the VM to leave its host, and may not stop it either. */
     boolean isInTheWay(SeenVm vm) {
         return vm.record().hold().isStuck() && !evacuee(vm).mayStop();

@@ -3,7 +3,6 @@ package dev.liveset.member;
 import dev.liveset.HostConfig;
 import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.Capabilities;
 import dev.liveset.recovery.Manifest;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Predicate;
 
 /** A host in a {@link SeenPool}. */
 final class SeenHost extends HostView {
@@ -44,7 +42,6 @@ final class SeenHost extends HostView {
             long memoryMib,
             int heartbeatAgeMillis,
             int statefileAgeMillis,
-            boolean supportsMaintenance,
             List<UUID> otherGuests,
             Map<String, String> failedMoves) {
 
@@ -66,7 +63,6 @@ final class SeenHost extends HostView {
                     picture.memoryMib(index),
                     picture.heartbeatAgeMillis(index),
                     picture.statefileAgeMillis(index),
-                    !lacks(manifest, Capabilities::followsIntent),
                     manifest == null || !picture.isIn(index)
                             ? List.of()
                             : manifest.foreign().stream()
@@ -211,15 +207,6 @@ final class SeenHost extends HostView {
 
     private static Optional<Duration> age(int millis) {
         return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
-    }
-
-    @Override
-    public boolean supportsMaintenance() {
-        return facts.supportsMaintenance;
-    }
-
-    private static boolean lacks(Manifest manifest, Predicate<Capabilities> capability) {
-        return manifest != null && manifest.incarnation() > 0 && !capability.test(Capabilities.of(manifest));
     }
 
     List<SeenVm> seenVms() {

@@ -85,7 +85,7 @@ final class ViewText {
                 .unless(-1L, "memory", host.memoryMib())
                 .unless(-1, "heartbeat-age", host.heartbeatAgeMillis())
                 .unless(-1, "statefile-age", host.statefileAgeMillis())
-                .flag("supports-maintenance", host.supportsMaintenance())
+                .flag("supports-maintenance", true) // Without it, a client of 0.7.0 takes the host for 0.1.0.
                 .all("other-guest", host.otherGuests())
                 .pairs("failed-move", host.failedMoves())
                 .build();
@@ -114,7 +114,6 @@ final class ViewText {
                 line.number("memory", -1),
                 line.integer("heartbeat-age", -1),
                 line.integer("statefile-age", -1),
-                line.flag("supports-maintenance"),
                 line.all("other-guest").stream().map(UUID::fromString).toList(),
                 line.pairs("failed-move"));
     }

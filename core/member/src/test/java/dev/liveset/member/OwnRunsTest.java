@@ -9,7 +9,6 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
-import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
 import dev.liveset.recovery.Attribute;
@@ -24,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The reports are those of h1. The boot of each host is its number. */
@@ -45,15 +43,6 @@ class OwnRunsTest {
     private final OwnRuns runs = new OwnRuns();
     private List<Manifest> manifests = List.of();
     private long nowNanos;
-
-    @BeforeEach
-    void electAMaster() {
-        master("awaits-hosts");
-    }
-
-    private void master(String detail) {
-        log.record(1, JournalEntry.of(JournalEvent.Type.MASTER_CHANGED, 0, "").with(Field.DETAIL, detail), 0);
-    }
 
     private void masterRecords(JournalEvent.Type type, int host, long permit) {
         VmEntries.Run run = new VmEntries.Run(POOL.host(host), "" + (host + 1), new Permit(64, permit, host, 5));
@@ -203,16 +192,5 @@ class OwnRunsTest {
         assertEquals(
                 PoolPicture.bootOf(manifests.get(1)),
                 log.state("vm " + WEB.vm().uuid()).get(Field.RUN));
-    }
-
-    @Test
-    void shouldLeaveToAnOlderMasterWhatItWouldContradict() {
-        master("");
-        masterRecords(JournalEvent.Type.VM_STOPPED, 0, 7);
-        assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
-        masterRecords(JournalEvent.Type.VM_STARTED, 0, 8);
-
-        assertEquals(List.of(), report(RunNews.Kind.ENDED, 8));
-        assertEquals(List.of("web went down on h1.", "web started on h1."), report(RunNews.Kind.RESTARTED_IN_PLACE, 8));
     }
 }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
  * @param statefileAccess whether the described host can access the statefile; false while that host is not in the
  *     liveset
  * @param statefileCorrupted whether the described host finds the statefile corrupted
+ * @param hasOlderRelease whether the described host last ran a release that may not run beside this one
  */
 @NullMarked
 public record HostReport(
@@ -37,4 +38,5 @@ public record HostReport(
         long heardSfdomain,
         long readSfdomain,
         boolean statefileAccess,
-        boolean statefileCorrupted) {}
+        boolean statefileCorrupted,
+        boolean hasOlderRelease) {}

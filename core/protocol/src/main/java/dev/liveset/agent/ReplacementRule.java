@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ReplacementRule {
     private static final int MISSED_HEARTBEATS = 3;
-    private static final long ORDINARY_START_NANOS = 10_000_000_000L;
     private static final String NETWORK = "This host does not hear all other hosts. Try again when the heartbeat"
             + " network is back, and the pool has no problems.";
     private static final String FAULT = "The pool is handling a fault, or the statefile is unavailable. Try again when"
@@ -118,13 +117,5 @@ public final class ReplacementRule {
      */
     public static boolean advisesSuspension(Timings timings, long preparationNanos) {
         return preparationNanos > takeoverLimitNanos(timings) / 3;
-    }
-
-    /**
-     * Returns whether a planned restart must be refused if the running agent cannot suspend. A short limit alone refuses
-     * none, because a pool with short timings could then never be upgraded from a release that cannot.
-     */
-    public static boolean needsSuspension(Timings timings, long preparationNanos) {
-        return preparationNanos > Math.max(takeoverLimitNanos(timings), ORDINARY_START_NANOS);
     }
 }

@@ -73,7 +73,8 @@ final class Reporter {
                 quorum.sfdomain(),
                 quorum.sfdomain(),
                 status.online() && quorum.statefileAccess(),
-                intake.corrupted());
+                intake.corrupted(),
+                false);
     }
 
     private HostReport peer(long nowNanos, int host) {
@@ -93,6 +94,7 @@ final class Reporter {
                 read ? seen.readSfdomain() : 0,
                 // As in xhad's report, every member counts as having the statefile unless rule 2 is in effect.
                 member && (!quorum.sr2() || HostSet.contains(seen.heardSfdomain(), host)),
-                HostSet.contains(corrupted, host));
+                HostSet.contains(corrupted, host),
+                HostSet.contains(intake.releases().older(), host));
     }
 }

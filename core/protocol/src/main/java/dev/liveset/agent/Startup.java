@@ -11,7 +11,7 @@ import dev.liveset.statefile.StatefileSnapshot;
 
 /**
  * Runs the agent's start until it joins. The start fails here if the statefile or the watchdog is unusable, or if
- * another host has a different configuration.
+ * another host has a different configuration or too old a release.
  */
 final class Startup {
     private final AgentParts parts;
@@ -72,6 +72,11 @@ final class Startup {
             String trouble = configCheck.trouble(nowNanos, snapshot, joins());
             if (trouble != null) {
                 lifecycle.giveUp(Code.INVALID_CONFIG, trouble);
+                return true;
+            }
+            String refusal = parts.intake.releases().refusal(nowNanos);
+            if (refusal != null) {
+                lifecycle.giveUp(ReleaseCheck.REFUSED, refusal);
                 return true;
             }
         }
@@ -135,7 +140,11 @@ final class Startup {
      * Whether the start must wait. This host writes nothing until it is sure that no other machine uses its identity.
      */
     boolean waits(long nowNanos) {
-        return lifecycle.is(AgentState.TAKING_OVER) && configCheck.isUnsure(nowNanos);
+        return lifecycle.is(AgentState.TAKING_OVER) && isUnsure(nowNanos);
+    }
+
+    private boolean isUnsure(long nowNanos) {
+        return configCheck.isUnsure(nowNanos) || parts.intake.releases().isUnsure(nowNanos);
     }
 
     private void takeOver(long nowNanos) {
@@ -143,7 +152,7 @@ final class Startup {
             return;
         }
         // If the host armed before it may write, it would starve its watchdog. This wait may exceed the join timeout.
-        if (configCheck.isUnsure(nowNanos)) {
+        if (isUnsure(nowNanos)) {
             unsureNanos = nowNanos;
         } else if (parts.recovery.readyToJoin()) {
             lifecycle.enter(AgentState.ARMING);
@@ -158,7 +167,7 @@ final class Startup {
     private void armed(long nowNanos) {
         if (parts.arming.failure() != null) {
             lifecycle.giveUp(Code.WATCHDOG_ERROR, parts.arming.failure());
-        } else if ((parts.arming.armed() || parts.arming.rests()) && !configCheck.isUnsure(nowNanos)) {
+        } else if ((parts.arming.armed() || parts.arming.rests()) && !isUnsure(nowNanos)) {
             lifecycle.enter(AgentState.RUNNING);
             parts.statefile.startWriting();
             quorum.begin(nowNanos, parts.publisher.isExcluded());

@@ -11,19 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplacementRuleTest {
     /** The takeover limit is 10.5 s with {@code balanced}, and 0.75 s with {@code fast}. */
     @ParameterizedTest
-    @CsvSource({
-        "balanced, 3400, false, false",
-        "balanced, 3600, true, false",
-        "balanced, 10400, true, false",
-        "balanced, 10600, true, true",
-        "fast, 2000, true, false",
-        "fast, 10100, true, true"
-    })
-    void shouldSuspendForASlowSuccessor(String preset, long preparationMillis, boolean advises, boolean needs) {
+    @CsvSource({"balanced, 3400, false", "balanced, 3600, true", "fast, 2000, true"})
+    void shouldSuspendForASlowSuccessor(String preset, long preparationMillis, boolean advises) {
         Timings timings = preset.equals("fast") ? TimingPresets.fast() : TimingPresets.balanced();
         long preparationNanos = TimeUnit.MILLISECONDS.toNanos(preparationMillis);
 
         assertEquals(advises, ReplacementRule.advisesSuspension(timings, preparationNanos));
-        assertEquals(needs, ReplacementRule.needsSuspension(timings, preparationNanos));
     }
 }

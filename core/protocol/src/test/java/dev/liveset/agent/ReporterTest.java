@@ -50,7 +50,7 @@ class ReporterTest {
     void shouldKnowNothingOfAHostThatIsNotThere() {
         pool.off = 0b100;
         pool.run(3 * SECOND);
-        HostReport unknown = new HostReport(-1, -1, -1, "", 0, 0, 0, 0, false, false);
+        HostReport unknown = new HostReport(-1, -1, -1, "", 0, 0, 0, 0, false, false, false);
         assertEquals(unknown, host(2));
         HostReport own = host(0);
         assertFalse(own.statefileAccess(), "it is not online");

@@ -116,12 +116,6 @@ public final class RecoveryView {
     /** The hosts whose sections of the statefile contain older data than this agent has already read. */
     public long rolledBack;
 
-    /** The hosts that run a release before 0.3.0, whose check of a VM's disks may pass although they hang. */
-    public long blindToHangs;
-
-    /** The hosts that run a release before 0.7.0, which has no automatic rebalancing. */
-    public long unawareOfRebalancing;
-
     /** The pool's timings. */
     public Timings timings = Timings.builder().build();
 

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.failover.SearchingPlanner;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -43,18 +42,6 @@ class AttributesTest {
         assertTrue(refused(fixture, edit("rack=a")).contains("'rack'"));
         assertTrue(refused(fixture, edit("prefer=3")).contains("not in the pool"));
         assertTrue(refused(fixture, PoolCommand.editHost(3, RACK)).contains("no host 3"));
-    }
-
-    @Test
-    void shouldRefuseNewValuesButAllowRemovalWhileAHostRunsAnOlderRelease() {
-        done(fixture, PoolCommand.editHost(1, RACK));
-        fixture.olderRelease.add(2);
-        fixture.promise(2, List.of(), List.of());
-        fixture.leave(2);
-        assertTrue(refused(fixture, PoolCommand.editHost(0, RACK)).contains("host2 runs an older release"));
-        done(fixture, PoolCommand.add(WEB));
-        done(fixture, PoolCommand.editHost(1, Attributes.NONE.with(Attribute.RACK, "")));
-        assertEquals(List.of(), fixture.ownTable.hostAttributes());
     }
 
     @Test

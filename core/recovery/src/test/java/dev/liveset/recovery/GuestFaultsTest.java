@@ -166,19 +166,16 @@ class GuestFaultsTest {
     }
 
     @Test
-    void shouldResetForAHangOnlyIfTheRescuerWouldNoticeOne() {
-        for (long blind : new long[] {0, 0b10}) {
-            RecoveryFixture two = MasterFixture.acting(2);
-            two.view.blindToHangs = blind;
-            MasterFixture.run(two, vm(ONE, 512, Protection.RESTART), 0);
-            two.sights = List.of(new VmSight(ONE, VmState.RUNNING, "").withHangingDisk());
-            two.pass(63_000);
-            two.promise(1, List.of(new Claim(ONE, record(two, ONE).move(), ClaimState.INCOMING)), List.of());
-            two.pass(8_000);
-            assertEquals(blind == 0 ? Set.of(ONE) : Set.of(), two.resetsFor);
-            assertEquals(blind == 0 ? 1 : 0, assignment(two, ONE).host());
-            assertEquals(List.of(), two.stops);
-        }
+    void shouldResetForAHangOnceARescuerHasAccepted() {
+        RecoveryFixture two = MasterFixture.acting(2);
+        MasterFixture.run(two, vm(ONE, 512, Protection.RESTART), 0);
+        two.sights = List.of(new VmSight(ONE, VmState.RUNNING, "").withHangingDisk());
+        two.pass(63_000);
+        two.promise(1, List.of(new Claim(ONE, record(two, ONE).move(), ClaimState.INCOMING)), List.of());
+        two.pass(8_000);
+        assertEquals(Set.of(ONE), two.resetsFor);
+        assertEquals(1, assignment(two, ONE).host());
+        assertEquals(List.of(), two.stops);
     }
 
     @Test

@@ -95,19 +95,6 @@ class PoolOffTest {
     }
 
     @Test
-    void shouldShutAVmDownPlainlyOnAHostThatKnowsNoHolds() {
-        RecoveryFixture fixture = runningOnHostOne(2, RESTART);
-        fixture.olderRelease.add(1);
-        fixture.promise(1, fixture.peers.get(1).claims(), List.of());
-        done(fixture, PoolCommand.poolOff());
-        fixture.pass(21_000);
-        assertFalse(record(fixture, ONE).desiredRunning());
-        answers(fixture, ONE, Answer.Kind.STOPPED);
-        done(fixture, PoolCommand.poolOn());
-        assertTrue(record(fixture, ONE).isToRunNow());
-    }
-
-    @Test
     void shouldEndWhenThePoolBootsAgainWithoutTheHostThatRanTheVm() {
         RecoveryFixture fixture = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
         fixture.tables.put(2, off(new Permit(Permit.epoch(1, 2), 1, 2, 5)));

@@ -48,8 +48,6 @@ final class RecoveryFixture implements RecoveryActions {
     private final List<Runnable> reads = new ArrayList<>();
     private final List<Long> plans = new ArrayList<>();
     final List<Read> readsAsked = new ArrayList<>();
-    /** Hosts whose release does not know attributes. */
-    final Set<Integer> olderRelease = new HashSet<>();
 
     /** Hosts whose regions the device cannot deliver. */
     final Set<Integer> unreadable = new HashSet<>();
@@ -270,7 +268,7 @@ final class RecoveryFixture implements RecoveryActions {
                         List.of(),
                         0,
                         false,
-                        !olderRelease.contains(host),
+                        true,
                         Manifest.Fitness.FIT));
         view.incarnation[host] = incarnation;
         view.regionSequence[host] = sequence;

@@ -113,7 +113,7 @@ class SlotReuseTest {
     }
 
     @Test
-    void shouldRefuseWhileAMemberRunsAnOlderRelease() {
+    void shouldRefuseWhileAHostHasLastRunAnOlderRelease() {
         RunReport report = play(
                 1,
                 "12 leave h3",
@@ -122,7 +122,7 @@ class SlotReuseTest {
                 "30 reset h2",
                 "50 admit-host h3",
                 "55 power-on h3",
-                "75 expect-online 110",
+                "75 expect-online 100",
                 "76 reset h2",
                 "110 expect-online all");
         assertTrue(report.coverage().count("changes of the pool REFUSED") > 5);

@@ -128,7 +128,7 @@ final class FakePool implements PageSource {
                 true);
         List<HostReport> reports = IntStream.range(0, config.hostCount())
                 .mapToObj(host -> HostSet.contains(liveset, host) ? 100 : 60_000)
-                .map(age -> new HostReport(age, age, -1, "", all, all, all, all, true, false))
+                .map(age -> new HostReport(age, age, -1, "", all, all, all, all, true, false, false))
                 .toList();
         return view(status, manifests(status, config.hostCount(), true, 16_384), reports);
     }

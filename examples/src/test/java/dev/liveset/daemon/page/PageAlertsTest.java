@@ -44,7 +44,7 @@ class PageAlertsTest {
                 .build();
         List<HostReport> reports = IntStream.range(0, 3)
                 .map(host -> HostSet.contains(heard, host) ? 100 : 60_000)
-                .mapToObj(age -> new HostReport(age, age, -1, "", ALL, ALL, ALL, ALL, true, false))
+                .mapToObj(age -> new HostReport(age, age, -1, "", ALL, ALL, ALL, ALL, true, false, false))
                 .toList();
         PoolView view = pool.view(status, FakePool.manifests(status, 3, armed, 1024), reports);
         return PageJson.alerts(view).stream().map(PageJson.Alert::sentence).toList();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the Debian package's scripts in a directory of their own, with programs that only record their calls. */
 class PackageScriptsTest {
     private static final String ARCHIVE = "liveset install --class-archive";
+    private static final String CHECK = "liveset upgrade --dry-run";
 
     @TempDir
     Path root;
@@ -57,10 +58,25 @@ class PackageScriptsTest {
     @Test
     void shouldStartNothingAtFirstAndOnlyRestartAtAnUpgrade() throws Exception {
         assertEquals(List.of(ARCHIVE), run(0, "postinst", "configure", ""));
-        assertEquals(List.of(), run(0, "prerm", "upgrade", "0.3.0"));
+        assertEquals(List.of(), run(0, "prerm", "upgrade", "0.8.0"));
+        assertEquals(List.of(), run(0, "preinst", "upgrade", "0.7.0", "0.8.0"));
         assertEquals(
-                List.of(ARCHIVE, "deb-systemd-invoke restart liveset.service"),
-                run(0, "postinst", "configure", "0.2.0"));
+                List.of(ARCHIVE, CHECK, "deb-systemd-invoke restart liveset.service"),
+                run(0, "postinst", "configure", "0.7.0"));
+    }
+
+    @Test
+    void shouldUpgradeAnOlderReleaseOnlyWhileItIsStopped() throws Exception {
+        assertEquals(List.of(), run(1, "preinst", "upgrade", "0.6.0", "0.8.0"));
+        assertEquals(List.of(), run(0, "preinst", "install"));
+        program("systemctl", 3);
+        assertEquals(List.of(), run(0, "preinst", "upgrade", "0.6.0", "0.8.0"));
+    }
+
+    @Test
+    void shouldLeaveTheDaemonRunningBesideAnOlderHost() throws Exception {
+        program("liveset", 1);
+        assertEquals(List.of(ARCHIVE, CHECK), run(0, "postinst", "configure", "0.7.0"));
     }
 
     @Test

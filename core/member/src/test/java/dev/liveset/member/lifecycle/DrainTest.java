@@ -1,6 +1,5 @@
 package dev.liveset.member.lifecycle;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.liveset.Generation;
@@ -14,8 +13,6 @@ import dev.liveset.agent.PoolStatusBuilder;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.ManifestBuilder;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmSpec;
@@ -23,7 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A host that mistakes its master for an older release stops its VMs itself, and the pool forgets why they stopped. */
+/** A host that gives up on its master stops its VMs itself, and the pool forgets why they stopped. */
 class DrainTest {
     private static final CommandResult NOT_TAKEN = new CommandResult(CommandResult.Status.NOT_MASTER, "Ask h1.");
     private static final VmId VM = new VmId(0, 1);
@@ -35,17 +32,11 @@ class DrainTest {
             PoolConfig.Mode.STRICT);
 
     @Test
-    void shouldStopItsVmsForARebootIfTheMasterCannotDrainAHost() {
-        assertEquals(Step.Plain.LEAVE_WITH_VMS, afterSilenceOf(master(false)));
+    void shouldAskAgainIfTheMasterIsSilent() {
+        assertInstanceOf(Step.Order.class, afterSilence());
     }
 
-    @Test
-    void shouldAskAgainIfACapableOrUnknownMasterIsSilent() {
-        assertInstanceOf(Step.Order.class, afterSilenceOf(master(true)));
-        assertInstanceOf(Step.Order.class, afterSilenceOf(null));
-    }
-
-    private static Step afterSilenceOf(Manifest master) {
+    private static Step afterSilence() {
         PoolTable table = new PoolTable(
                 65,
                 1,
@@ -59,21 +50,9 @@ class DrainTest {
                 .table(table)
                 .claims(claims)
                 .build();
-        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, master, false);
+        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, null, false);
         Drain drain = new Drain(0, Drain.SELF, true, -1);
         return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
-    }
-
-    private static Manifest master(boolean isRecent) {
-        return ManifestBuilder.ofHost(1)
-                .incarnation(1)
-                .armed(true)
-                .watchdogTimeoutMillis(1)
-                .memoryMib(1)
-                .mayClaim(true)
-                .followed(true)
-                .knowsAttributes(isRecent)
-                .build();
     }
 
     private static HostConfig host(int index) {

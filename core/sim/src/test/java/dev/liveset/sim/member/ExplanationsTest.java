@@ -288,6 +288,22 @@ class ExplanationsTest extends SmallPool {
     }
 
     @Test
+    void shouldNameAHostThatBootsAnOlderReleaseUntilItIsUpgraded() {
+        play("power-off", "h3");
+        pass(30);
+        pool.play("older-release h3 for 20");
+        play("power-on", "h3");
+        pass(12);
+        assertEquals("h3", problem("h1", Problem.Code.HOST_RELEASE_TOO_OLD).subject());
+
+        play("power-off", "h3");
+        pass(10);
+        play("power-on", "h3");
+        pass(30);
+        assertEquals(List.of(), view("h1").problems());
+    }
+
+    @Test
     void shouldNotCallARejoiningHostDead() {
         run(db(64), "h3");
         play("power-off", "h3");

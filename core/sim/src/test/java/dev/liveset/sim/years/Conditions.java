@@ -90,7 +90,7 @@ final class Conditions {
 
         // No episode causes these, so each of them is false.
         pool(moment -> false, POOL_INVALID, RACK_NOT_TOLERATED, NO_RACKS, APPLICATION, HA_NEVER_ON);
-        pool(moment -> false, HOST_DEGRADED, HOST_CANNOT_DRAIN, HOST_MANAGEMENT_UNHEALTHY);
+        pool(moment -> false, HOST_RELEASE_TOO_OLD, HOST_DEGRADED, HOST_CANNOT_DRAIN, HOST_MANAGEMENT_UNHEALTHY);
         pool(moment -> false, OWN_MANAGEMENT_UNHEALTHY, HYPERVISOR_WARNING);
         pool(moment -> false, STORAGE_WARNING, STATEFILE_RESTORED, STATE_DIRECTORY_FULL, NETWORK_DOWN, PACKETS_LOST);
         pool(moment -> false, NO_KEY);

@@ -63,11 +63,12 @@ public final class HostRestartCommand implements Callable<Integer> {
                     "The daemon (process " + former + ") was not started by the systemd unit " + UNIT
                             + ". Use --by COMMAND to give the command that restarts it.");
         }
+        host.requireUpgradable();
         host.pauseRebalancing();
         Reply check = host.reply("host", Handover.CHECK);
         boolean isOff = Files.exists(host.directory().resolve(StatePaths.OFF))
                 || host.reply("host", "staying-out").code() == 0;
-        // systemd cannot call a restart off. An older daemon answers with 2, or with 1 while it is out of the pool.
+        // systemd cannot call a restart off. A daemon that is out of the pool needs no handover.
         if (check.code() == 1 && host.isIn()) {
             return host.refuse("The daemon was not restarted. " + check.text());
         }

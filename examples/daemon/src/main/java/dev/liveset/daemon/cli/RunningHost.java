@@ -9,6 +9,7 @@ import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
+import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.daemon.status.Reports;
 import dev.liveset.daemon.support.Terminal;
 import dev.liveset.member.PoolClient;
@@ -228,6 +229,13 @@ public final class RunningHost {
             withProgress(List.of("pool", "pause-rebalancing"));
         } catch (LivesetException e) {
             // Those checks wait for a daemon that does not answer, or report it.
+        }
+    }
+
+    /** Throws if a running host is too old for an upgrade. With only {@code --state-dir}, the new daemon finds that out. */
+    void requireUpgradable() {
+        if (stateDirectory == null || !config.equals(CONFIG)) {
+            HostCommand.requireUpgradable(config, directory());
         }
     }
 

@@ -42,13 +42,19 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Option(names = "--restart", description = "Only restart the daemons; install nothing.")
     private boolean restart;
 
+    @Option(names = "--dry-run", description = "Only check that no running host is too old for this version.")
+    private boolean dryRun;
+
     @Mixin
     private RollingRestart rolling;
 
     @Override
     public Integer call() throws IOException, InterruptedException, URISyntaxException {
         try {
-            return upgrade(rolling.begin(host));
+            host.requireUpgradable();
+            return dryRun
+                    ? host.say("No running host was found to be too old for this version.")
+                    : upgrade(rolling.begin(host));
         } catch (LivesetException e) {
             return host.refuse(e.getMessage());
         }

@@ -128,9 +128,7 @@ public final class VerbCommand implements Callable<Integer> {
         if (!verb.has(Flag.REACH)) {
             return (verb == Verb.VM_EXPORT ? host.exactly() : host).ask(request(words, flags));
         }
-        // The daemon may be of an older release, which knows maintenance only by these words.
-        List<String> request =
-                request(verb == Verb.HOST_MAINTENANCE ? List.of("host", "off", "evacuate") : verb.words(), flags);
+        List<String> request = request(verb.words(), flags);
         String name = words.size() > 2 ? words.get(2) : null;
         List<String> typed =
                 new ArrayList<>(verb.help().isEmpty() ? List.of("xe", String.join("-", verb.words())) : verb.words());

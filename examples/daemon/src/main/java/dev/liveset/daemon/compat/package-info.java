@@ -1,2 +1,2 @@
-/** Reads the files of older releases, and works with hosts that still run one. */
+/** Reads the files of older releases. */
 package dev.liveset.daemon.compat;

@@ -8,9 +8,4 @@ public final class Redirect {
     public static final String MARKER = ", or say by --reach how to get there.";
 
     private Redirect() {}
-
-    /** Returns the sentence to append when the named host or the master may be too old to know a command. */
-    public static String forOlderRelease(String name) {
-        return " While an older release runs in the pool, type it on " + name + MARKER;
-    }
 }
