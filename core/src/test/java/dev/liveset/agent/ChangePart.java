@@ -23,7 +23,7 @@ public final class ChangePart {
 
     public ChangePart(PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect> runtime) {
         changes = new PoolChanges(
-                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former),
+                new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former, false, new FateLink(0, 0)),
                 new Arming(pool.timings()),
                 host -> StopProof.LEFT,
                 effects);

@@ -25,7 +25,7 @@ class ForcedLeaveTest {
 
     private RecoveryLink link() {
         PoolConfig pool = SimPools.fast(2);
-        AgentConfig config = new AgentConfig(pool, 0, 7, true);
+        AgentConfig config = new AgentConfig(pool, 0, 7, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
         return new RecoveryLink(config, new StatefileLoop(pool, 0, 7), new Invariants(config, false), effects, false);
     }
 

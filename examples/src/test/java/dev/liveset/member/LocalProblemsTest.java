@@ -55,9 +55,9 @@ class LocalProblemsTest {
 
     @Test
     void shouldLeaveItToTheOtherHostToTellOfTheNetworkBetweenTheTwo() {
-        take(new PoolNews.LimitNear(0, "Packets of host h1 were missing."));
+        take(new PoolNews.LimitNear(0, false, "Packets of host h1 were missing."));
         assertEquals(List.of(), codes());
-        take(new PoolNews.LimitNear(2, "Packets of host h3 were missing."));
+        take(new PoolNews.LimitNear(2, false, "Packets of host h3 were missing."));
         take(new PoolNews.KeepsEnding(new VmId(0, 1), SELF, 3, "VM web has ended 3 times."));
         assertEquals(List.of("HA_HEARTBEAT_APPROACHING_TIMEOUT", "HA_PROTECTED_VM_RESTART_FAILED"), codes());
     }

@@ -43,7 +43,7 @@ public final class RecordedAgent implements AutoCloseable {
             }
         };
         HostRecorder.Subject subject =
-                new HostRecorder.Subject(agent, config, settings, keepsVms, SearchingPlanner.class.getName());
+                new HostRecorder.Subject(agent, config, settings, keepsVms, SearchingPlanner.class.getName(), "");
         segments = new SegmentWriter(subject, mode, taker, fileNanos, () -> 0, trouble -> {
             throw new AssertionError(trouble);
         });

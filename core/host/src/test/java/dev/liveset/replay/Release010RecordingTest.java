@@ -9,6 +9,7 @@ import dev.liveset.agent.Command;
 import dev.liveset.agent.Event;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CallOutcome;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
@@ -17,6 +18,7 @@ import dev.liveset.recovery.LastWords;
 import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.PoolIntent;
 import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
@@ -89,11 +91,11 @@ class Release010RecordingTest {
         VmId vm = new VmId(1, 2);
         Permit permit = new Permit(3, 4, 1, 5);
         VmRecord db =
-                new VmRecord(vm, "db", 512, VmRecord.Protection.RESTART, 6, 7, 3, 8, true, true, permit, null, true);
+                new VmRecord(vm, "db", 512, VmRecord.Protection.RESTART, 6, 7, 3, 8, true, true, permit, null, true, VmRecord.Hold.NONE, Attributes.NONE);
         List<Claim> claims = List.of(new Claim(vm, permit, ClaimState.RUNNING));
         List<Answer> answers = List.of(new Answer(vm, permit, Answer.Kind.HALTED, "halted"));
-        Manifest manifest = new Manifest(1, 5, 9, 10, 11, true, 12, 3, 4096, claims, answers, 13, true, true);
-        PoolTable table = new PoolTable(3, 4, true, 1, List.of(new ConfirmedDead(1, 2)), List.of(db), true);
+        Manifest manifest = new Manifest(1, 5, 9, 10, 11, true, 12, 3, 4096, claims, answers, 13, true, true, List.of(), 0, false, false, Manifest.Fitness.FIT);
+        PoolTable table = new PoolTable(3, 4, true, 1, List.of(new ConfirmedDead(1, 2)), List.of(db), true, PoolIntent.NONE, Attributes.NONE, List.of());
         LastWords lastWords = new LastWords(1, 5, 14, "CODE", "evidence");
         List<Event> events = new ArrayList<>(List.of(
                 new Event.LinkChanged(false),

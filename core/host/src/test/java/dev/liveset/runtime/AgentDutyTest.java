@@ -39,6 +39,7 @@ import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.CallDeadlines;
 import dev.liveset.runtime.calls.EmbedderCalls;
@@ -322,7 +323,7 @@ class AgentDutyTest {
     @Test
     void shouldResetAndNeverFeedAgainAfterASelfFence() throws Exception {
         Verdict verdict = new Verdict(VerdictCode.STATEFILE_LOST, 0, List.of());
-        agent.next.add(new Effect.SelfFence(verdict, new LastWords(0, 7, 1, "STATEFILE_LOST", "gone")));
+        agent.next.add(new Effect.SelfFence(verdict, new LastWords(0, 7, 1, "STATEFILE_LOST", "gone"), null, false));
         agent.next.add(new Effect.FeedWatchdog());
         assertFalse(duty.work(0));
         assertEquals(List.of("reset"), watchdog.told);
@@ -460,7 +461,7 @@ class AgentDutyTest {
                 feedFor(1_000_000),
                 new Effect.ListVms(),
                 new Effect.StartVm(vm(), new Permit(0, 1, 0, 7), 1),
-                new Effect.StopVm(vm().vm(), new Permit(0, 1, 0, 7), 2),
+                new Effect.StopVm(vm().vm(), new Permit(0, 1, 0, 7), 2, VmStop.Reason.SHUTDOWN, -1, null, true),
                 new Effect.CheckHealth(3),
                 new Effect.RunProbe(6, new Probe(Probe.Kind.PLAN, null)),
                 new Effect.Forward(CommandPacket.of(0, 1, 7, 1, CommandPacket.Ticket.NONE, new PoolCommand.PoolOn())),
@@ -471,7 +472,7 @@ class AgentDutyTest {
                 new Effect.AnswerCommand(99, CommandResult.OK),
                 new Effect.Report(98, null),
                 new Effect.DisarmWatchdog(),
-                new Effect.SelfFence(new Verdict(VerdictCode.OPERATOR, 0, List.of()), null),
+                new Effect.SelfFence(new Verdict(VerdictCode.OPERATOR, 0, List.of()), null, null, false),
                 new Effect.Stopped(null, ""));
         Set<Class<?>> covered = new HashSet<>();
         for (Effect effect : all) {

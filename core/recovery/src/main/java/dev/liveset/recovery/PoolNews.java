@@ -116,10 +116,6 @@ public interface PoolNews {
      * @param ofStatefile whether the statefile was silent, rather than the network
      */
     record LimitNear(int host, boolean ofStatefile, String sentence) implements PoolNews {
-        /** Creates the notification for missing heartbeats. */
-        public LimitNear(int host, String sentence) {
-            this(host, false, sentence);
-        }
     }
 
     /**

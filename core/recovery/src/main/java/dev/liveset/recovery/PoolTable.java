@@ -51,42 +51,7 @@ public record PoolTable(
             int hostFailuresToTolerate,
             List<ConfirmedDead> confirmedDead,
             List<VmRecord> vms) {
-        this(epoch, sequence, haEnabled, hostFailuresToTolerate, confirmedDead, vms, false);
-    }
-
-    /** Creates a table with no request for maintenance, for a reboot or to stop all VMs. */
-    public PoolTable(
-            long epoch,
-            long sequence,
-            boolean haEnabled,
-            int hostFailuresToTolerate,
-            List<ConfirmedDead> confirmedDead,
-            List<VmRecord> vms,
-            boolean haOff) {
-        this(epoch, sequence, haEnabled, hostFailuresToTolerate, confirmedDead, vms, haOff, PoolIntent.NONE);
-    }
-
-    /** Creates a table in which neither the pool nor a host has attributes. */
-    public PoolTable(
-            long epoch,
-            long sequence,
-            boolean haEnabled,
-            int hostFailuresToTolerate,
-            List<ConfirmedDead> confirmedDead,
-            List<VmRecord> vms,
-            boolean haOff,
-            PoolIntent intent) {
-        this(
-                epoch,
-                sequence,
-                haEnabled,
-                hostFailuresToTolerate,
-                confirmedDead,
-                vms,
-                haOff,
-                intent,
-                Attributes.NONE,
-                List.of());
+        this(epoch, sequence, haEnabled, hostFailuresToTolerate, confirmedDead, vms, false, PoolIntent.NONE, Attributes.NONE, List.of());
     }
 
     public PoolTable {

@@ -24,6 +24,7 @@ import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Manifest;
@@ -85,7 +86,7 @@ class StatusFormatterTest {
     }
 
     private PoolStatus status() {
-        PoolTable table = new PoolTable(64, 9, haEnabled, target, List.of(), vms, !haEnabled, intent);
+        PoolTable table = new PoolTable(64, 9, haEnabled, target, List.of(), vms, !haEnabled, intent, Attributes.NONE, List.of());
         return new PoolStatus(
                 0,
                 Phase.STARTED,
@@ -279,7 +280,7 @@ class StatusFormatterTest {
     void shouldAskForAConfirmationWhereALostHostMayStillStartAVmOrCannotBeRead() {
         vm(WEB, "web", 600, 2);
         liveset = 0b011;
-        manifests[2] = new Manifest(2, 5, 1, 0, 2, false, 0, 0, 1024, List.of(), List.of(), 0, true, true);
+        manifests[2] = new Manifest(2, 5, 1, 0, 2, false, 0, 0, 1024, List.of(), List.of(), 0, true, true, List.of(), 0, false, false, Manifest.Fitness.FIT);
         assertTrue(text().contains("had no armed watchdog and may still start it"), text());
         manifests[2] = null;
         assertTrue(text().contains("record of what runs on h3 cannot be read"), text());

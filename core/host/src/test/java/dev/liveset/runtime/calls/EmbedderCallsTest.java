@@ -123,7 +123,7 @@ class EmbedderCallsTest {
     void shouldNeverBeginASecondCallForAVmWhoseFirstHangs() throws Exception {
         calls.start(0, vm(MINION), PERMIT, 1);
         assertEquals("start 1", hypervisor.next());
-        calls.stop(5, new Effect.StopVm(MINION, PERMIT, 2), Attributes.NONE);
+        calls.stop(5, new Effect.StopVm(MINION, PERMIT, 2, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
         calls.start(5, vm(OTHER), PERMIT, 3);
         assertEquals("start 2", hypervisor.next(), "another VM's call does not wait");
         calls.expire(DEADLINE + 5);
@@ -144,7 +144,7 @@ class EmbedderCallsTest {
     void shouldBeginTheNextCallOfAVmWhenTheFormerReturned() throws Exception {
         calls.start(0, vm(MINION), PERMIT, 1);
         assertEquals("start 1", hypervisor.next());
-        calls.stop(0, new Effect.StopVm(MINION, PERMIT, 2), Attributes.NONE);
+        calls.stop(0, new Effect.StopVm(MINION, PERMIT, 2, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
         hypervisor.letGo.countDown();
         assertEquals("1 DONE", started());
         assertEquals("stop 1", hypervisor.next());
@@ -184,7 +184,7 @@ class EmbedderCallsTest {
         overdue = true;
         calls.start(0, vm(MINION), PERMIT, 1);
         assertEquals("1 FAILED", started());
-        calls.stop(0, new Effect.StopVm(MINION, PERMIT, 2), Attributes.NONE);
+        calls.stop(0, new Effect.StopVm(MINION, PERMIT, 2, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
         assertEquals(CallOutcome.DONE, ((Event.VmStopped) answers.poll(10, TimeUnit.SECONDS)).outcome());
         assertEquals("stop 1", hypervisor.next(), "nothing was begun before");
     }
@@ -213,7 +213,7 @@ class EmbedderCallsTest {
         hypervisor.next();
         hypervisor.next();
         calls.start(0, vm(new VmId(0, 3)), PERMIT, 3);
-        calls.stop(0, new Effect.StopVm(MINION, PERMIT, 4), Attributes.NONE);
+        calls.stop(0, new Effect.StopVm(MINION, PERMIT, 4, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
         CountDownLatch returned = new CountDownLatch(1);
         calls.close(returned::countDown);
         assertEquals(1, returned.getCount(), "two calls are under way");
@@ -254,11 +254,11 @@ class EmbedderCallsTest {
 
         usual.stop(12 * SECOND, move(2), Attributes.NONE);
         assertEquals(List.of(CallOutcome.FAILED), stops());
-        usual.stop(12 * SECOND, new Effect.StopVm(MINION, PERMIT, 3), Attributes.NONE);
+        usual.stop(12 * SECOND, new Effect.StopVm(MINION, PERMIT, 3, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
         usual.expire(59 * SECOND);
         assertEquals(List.of(CallOutcome.TIMED_OUT), stops());
         usual.expire(60 * SECOND);
-        usual.stop(61 * SECOND, new Effect.StopVm(MINION, PERMIT, 4), Attributes.NONE);
+        usual.stop(61 * SECOND, new Effect.StopVm(MINION, PERMIT, 4, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
         assertEquals(List.of(CallOutcome.RETURNED_LATE, CallOutcome.DONE), stops());
         assertEquals(List.of("start 1", "stop 1", "stop 1"), List.copyOf(hypervisor.begun));
     }
@@ -271,7 +271,7 @@ class EmbedderCallsTest {
         calls.expire(DEADLINE);
         assertEquals("1 TIMED_OUT", started());
         calls.stop(
-                DEADLINE, new Effect.StopVm(MINION, PERMIT, 2), Attributes.NONE); // Begins once the start has thrown.
+                DEADLINE, new Effect.StopVm(MINION, PERMIT, 2, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE); // Begins once the start has thrown.
         hypervisor.letGo.countDown();
         assertEquals(Event.VmStopped.class, answers.poll(10, TimeUnit.SECONDS).getClass());
     }

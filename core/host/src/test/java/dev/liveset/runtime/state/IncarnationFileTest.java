@@ -136,7 +136,7 @@ public class IncarnationFileTest {
             Files.writeString(directory.resolve("incarnation"), content);
             try (StateDirectory files = StateDirectory.open(directory)) {
                 IncarnationFile file = new IncarnationFile(files);
-                assertEquals(new IncarnationFile.Start(8, false, 7), file.next(1, BOOT), content);
+                assertEquals(new IncarnationFile.Start(8, false, 7, 8), file.next(1, BOOT), content);
             }
         }
     }

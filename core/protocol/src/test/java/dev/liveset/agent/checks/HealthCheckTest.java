@@ -10,6 +10,7 @@ import dev.liveset.agent.AgentComponents;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
+import dev.liveset.agent.FateLink;
 import dev.liveset.agent.HealthSettings;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.recovery.PoolNews;
@@ -30,7 +31,7 @@ class HealthCheckTest {
         HealthSettings settings =
                 new HealthSettings(Duration.ofSeconds(60), Duration.ofSeconds(10), 0, Duration.ofSeconds(30));
         PoolConfig pool = AgentComponents.pool(2, PoolConfig.Mode.STRICT);
-        return new HealthCheck(new AgentConfig(pool, 0, 7, true, settings, 0, 0, 0, resets), effects);
+        return new HealthCheck(new AgentConfig(pool, 0, 7, true, settings, 0, 0, 0, resets, null, false, new FateLink(0, 0)), effects);
     }
 
     /** Goes on for so long, and answers every question that the agent is not well; the evidence of a fence, or null. */

@@ -7,6 +7,7 @@ import dev.liveset.PoolSteps;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.FateLink;
 import dev.liveset.agent.LifeNote;
 import dev.liveset.quorum.QuorumFixture;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ class InheritedDeadlineTest {
     private static final long MILLI = 1_000_000L;
 
     private final QuorumFixture fixture = QuorumFixture.online(2, 0);
-    private final AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true);
+    private final AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
     private final Arming arming = new Arming(fixture.pool.timings());
     private final Lease lease = new Lease(config, arming, fixture.quorum, new OutageReporter(config, fixture.quorum));
 
@@ -41,7 +42,7 @@ class InheritedDeadlineTest {
         Timings patient = TimingPresets.patient();
         PoolConfig changing = PoolSteps.between(fixture.pool, fixture.pool.withTimings(patient))
                 .get(1);
-        AgentConfig next = new AgentConfig(changing, 0, 100, true);
+        AgentConfig next = new AgentConfig(changing, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
         Arming late = new Arming(patient);
         Lease longer = new Lease(next, late, fixture.quorum, new OutageReporter(next, fixture.quorum));
         LifeNote note = new LifeNote();

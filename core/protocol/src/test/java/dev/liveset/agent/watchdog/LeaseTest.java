@@ -7,6 +7,7 @@ import dev.liveset.Edition;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.agent.AgentConfig;
+import dev.liveset.agent.FateLink;
 import dev.liveset.agent.LifeNote;
 import dev.liveset.agent.OutageFacts;
 import dev.liveset.heartbeat.HeartbeatMessage;
@@ -142,7 +143,7 @@ public class LeaseTest {
                     case "keptOut" -> 0L;
                     default -> throw new AssertionError(method);
                 });
-        Lease made = new Lease(new AgentConfig(pool, 0, BOOT, true), arming, quorum, null);
+        Lease made = new Lease(new AgentConfig(pool, 0, BOOT, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), arming, quorum, null);
         OutageFacts facts = new OutageFacts();
         facts.readBackNanos = 0;
         made.goOn(facts);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
+import dev.liveset.agent.FateLink;
 import dev.liveset.quorum.QuorumFixture;
 import dev.liveset.recovery.PoolNews;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ class OutageReporterTest {
 
     private final QuorumFixture fixture = QuorumFixture.online(2, 0);
     private final OutageReporter outages =
-            new OutageReporter(new AgentConfig(fixture.pool, 0, 100, true), fixture.quorum);
+            new OutageReporter(new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), fixture.quorum);
 
     /** Host 1 is heard again after such a silence. */
     private void hearsAfter(long millis) {
@@ -65,7 +66,7 @@ class OutageReporterTest {
     @Test
     void shouldTellOfItsOwnNetworkWhenSeveralHostsWereMissing() {
         QuorumFixture three = QuorumFixture.online(3, 0);
-        OutageReporter own = new OutageReporter(new AgentConfig(three.pool, 0, 100, true), three.quorum);
+        OutageReporter own = new OutageReporter(new AgentConfig(three.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), three.quorum);
         for (int host = 1; host <= 2; host++) {
             own.onHeard(three.quorum.heardNanos(host), host, three.quorum.heardNanos(host) - 1_500 * MILLI);
         }

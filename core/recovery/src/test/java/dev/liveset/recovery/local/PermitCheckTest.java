@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Answer;
+import dev.liveset.recovery.HighWaterMark;
+import dev.liveset.recovery.MonitoringSettings;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.RecoverySettings;
 import java.util.List;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class PermitCheckTest {
     private static final VmId VM = new VmId(0, 1);
     private final RecoverySettings settings =
-            new RecoverySettings(1, List.of("a", "b"), 5, 0, 1, 1024, 8, false, false);
+            new RecoverySettings(1, List.of("a", "b"), 5, 0, 1, 1024, 8, false, false, false, 0, 0, new HighWaterMark(), MonitoringSettings.DEFAULTS);
 
     @Test
     void shouldTakeOnlyAPermitForThisHostThisIncarnationAndThePromisedEpochThatWasNotAnswered() {

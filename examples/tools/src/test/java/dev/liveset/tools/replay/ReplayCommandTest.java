@@ -116,7 +116,7 @@ class ReplayCommandTest {
                 own.toFile().mkdir();
                 end(recorders.get(own));
                 HostRecorder.Subject subject =
-                        new HostRecorder.Subject(agent, config, settings, true, SearchingPlanner.class.getName());
+                        new HostRecorder.Subject(agent, config, settings, true, SearchingPlanner.class.getName(), "");
                 HostRecorder recorder =
                         new HostRecorder(own, subject, HostRecorder.Mode.WITHOUT_NAMES, () -> 0, Assertions::fail);
                 recorders.put(own, recorder);
