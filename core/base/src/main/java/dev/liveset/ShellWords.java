@@ -34,11 +34,4 @@ public final class ShellWords {
         }
         return line.toString();
     }
-
-    /** Returns the {@link #command} in quotation marks, for the middle of a sentence. */
-    public static String cited(String... words) {
-        String command = command(words);
-        String mark = command.contains("'") ? "\"" : "'";
-        return mark + command + mark;
-    }
 }

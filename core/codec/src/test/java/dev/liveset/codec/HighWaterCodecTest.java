@@ -29,12 +29,37 @@ class HighWaterCodecTest {
             new HighWaterCodec(QuorumPools.pool(3, Timings.builder().build(), PoolConfig.Mode.STRICT), 1);
 
     private static HighWaterMark mark() {
-        List<Claim> claims =
-                List.of(new Claim(VM, new Permit(64, 1, 1, 9), ClaimState.UNKNOWN, Claim.Migration.OUTSIDE, false, Claim.Problem.NONE, 0));
+        List<Claim> claims = List.of(new Claim(
+                VM,
+                new Permit(64, 1, 1, 9),
+                ClaimState.UNKNOWN,
+                Claim.Migration.OUTSIDE,
+                false,
+                Claim.Problem.NONE,
+                0));
         List<Claim> foreign = List.of(new Claim(new VmId(0, 2), new Permit(0, 0, 1, 9), ClaimState.RUNNING));
         HighWaterMark mark = new HighWaterMark();
         mark.note(2, 7, 41);
-        mark.note(new Manifest(1, 9, 3, 0, 1, true, 2000, 64, 4096, claims, List.of(), 5, true, false, foreign, 0b100, true, false, Manifest.Fitness.FIT));
+        mark.note(new Manifest(
+                1,
+                9,
+                3,
+                0,
+                1,
+                true,
+                2000,
+                64,
+                4096,
+                claims,
+                List.of(),
+                5,
+                true,
+                false,
+                foreign,
+                0b100,
+                true,
+                false,
+                Manifest.Fitness.FIT));
         mark.note(new PoolTable(
                 64, 8, true, 1, List.of(), List.of(VmRecord.agile(VM, "db", 512, VmRecord.Protection.RESTART))));
         return mark;

@@ -25,7 +25,26 @@ final class Samples {
             list.add(new Claim(new VmId(i, -i), permit, state));
         }
         Answer answer = new Answer(new VmId(99, 98), new Permit(64, 1, host, incarnation), Answer.Kind.REFUSED);
-        return new Manifest(host, incarnation, sequence, 11, 22, true, 20_000, 65, 4_096, list, List.of(answer), -7, true, false, List.of(), 0, false, false, Manifest.Fitness.FIT);
+        return new Manifest(
+                host,
+                incarnation,
+                sequence,
+                11,
+                22,
+                true,
+                20_000,
+                65,
+                4_096,
+                list,
+                List.of(answer),
+                -7,
+                true,
+                false,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
     }
 
     static PoolTable table(long epoch, long sequence, int vms) {

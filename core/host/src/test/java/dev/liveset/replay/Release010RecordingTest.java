@@ -90,12 +90,55 @@ class Release010RecordingTest {
     private static List<Event> rareEvents() {
         VmId vm = new VmId(1, 2);
         Permit permit = new Permit(3, 4, 1, 5);
-        VmRecord db =
-                new VmRecord(vm, "db", 512, VmRecord.Protection.RESTART, 6, 7, 3, 8, true, true, permit, null, true, VmRecord.Hold.NONE, Attributes.NONE);
+        VmRecord db = new VmRecord(
+                vm,
+                "db",
+                512,
+                VmRecord.Protection.RESTART,
+                6,
+                7,
+                3,
+                8,
+                true,
+                true,
+                permit,
+                null,
+                true,
+                VmRecord.Hold.NONE,
+                Attributes.NONE);
         List<Claim> claims = List.of(new Claim(vm, permit, ClaimState.RUNNING));
         List<Answer> answers = List.of(new Answer(vm, permit, Answer.Kind.HALTED, "halted"));
-        Manifest manifest = new Manifest(1, 5, 9, 10, 11, true, 12, 3, 4096, claims, answers, 13, true, true, List.of(), 0, false, false, Manifest.Fitness.FIT);
-        PoolTable table = new PoolTable(3, 4, true, 1, List.of(new ConfirmedDead(1, 2)), List.of(db), true, PoolIntent.NONE, Attributes.NONE, List.of());
+        Manifest manifest = new Manifest(
+                1,
+                5,
+                9,
+                10,
+                11,
+                true,
+                12,
+                3,
+                4096,
+                claims,
+                answers,
+                13,
+                true,
+                true,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
+        PoolTable table = new PoolTable(
+                3,
+                4,
+                true,
+                1,
+                List.of(new ConfirmedDead(1, 2)),
+                List.of(db),
+                true,
+                PoolIntent.NONE,
+                Attributes.NONE,
+                List.of());
         LastWords lastWords = new LastWords(1, 5, 14, "CODE", "evidence");
         List<Event> events = new ArrayList<>(List.of(
                 new Event.LinkChanged(false),

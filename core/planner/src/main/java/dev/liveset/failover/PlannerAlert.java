@@ -20,7 +20,4 @@ public sealed interface PlannerAlert {
 
     /** The number of host failures that the pool is guaranteed to survive has dropped. */
     record PromiseDropped(int before, int now) implements PlannerAlert {}
-
-    /** A protected VM could not be restarted. The alert is not repeated until the VM has run again. */
-    record RestartFailed(String vm) implements PlannerAlert {}
 }

@@ -1,21 +1,17 @@
 package dev.liveset.failover;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Turns a series of planner results and restart outcomes into alerts. Each alert is raised once, when its condition
+ * Turns a series of planner results into alerts. Each alert is raised once, when its condition
  * first occurs. Not thread-safe.
  */
 @NullMarked
 public final class PlannerAlerts {
 
     private static final int UNKNOWN = Integer.MAX_VALUE;
-
-    private final Set<String> failed = new HashSet<>();
     private int last = UNKNOWN;
     private boolean overcommitted;
 
@@ -39,18 +35,5 @@ public final class PlannerAlerts {
         last = promised;
         overcommitted = now;
         return alerts;
-    }
-
-    /**
-     * Records a failed restart and returns the alert for it. Returns an empty list if this VM's failure was already
-     * reported and the VM has not run since.
-     */
-    public List<PlannerAlert> onRestartFailed(String vm) {
-        return failed.add(vm) ? List.of(new PlannerAlert.RestartFailed(vm)) : List.of();
-    }
-
-    /** Records that the VM is running again, so that its next failed restart raises a new alert. */
-    public void onRecovered(String vm) {
-        failed.remove(vm);
     }
 }

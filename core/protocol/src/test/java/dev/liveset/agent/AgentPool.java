@@ -118,9 +118,34 @@ final class AgentPool {
     /** A new agent on a machine that was reset. */
     void restart(int host, long incarnation) {
         List<String> names = pool.hosts().stream().map(HostConfig::name).toList();
-        RecoverySettings settings =
-                new RecoverySettings(host, names, incarnation, 7, host + 100 * incarnation, 4096, 16, false, false, false, 0, 0, new HighWaterMark(), MonitoringSettings.DEFAULTS);
-        AgentConfig config = new AgentConfig(pool, host, incarnation, true, health, powerDeadlineNanos, host + 1, 0, 0, null, false, new FateLink(0, 0));
+        RecoverySettings settings = new RecoverySettings(
+                host,
+                names,
+                incarnation,
+                7,
+                host + 100 * incarnation,
+                4096,
+                16,
+                false,
+                false,
+                false,
+                0,
+                0,
+                new HighWaterMark(),
+                MonitoringSettings.DEFAULTS);
+        AgentConfig config = new AgentConfig(
+                pool,
+                host,
+                incarnation,
+                true,
+                health,
+                powerDeadlineNanos,
+                host + 1,
+                0,
+                0,
+                null,
+                false,
+                new FateLink(0, 0));
         links[host] = config.fates();
         boolean keepsVms = pool.mode() == PoolConfig.Mode.STRICT;
         agents[host] = new HostAgent(
@@ -131,7 +156,21 @@ final class AgentPool {
     /** A new agent that leaves the VMs to its embedder. */
     void restartLivesetOnly(int host, long incarnation, boolean firstOfBoot) {
         List<String> names = pool.hosts().stream().map(HostConfig::name).toList();
-        RecoverySettings settings = new RecoverySettings(host, names, incarnation, 7, host, 0, 16, false, firstOfBoot, false, 0, 0, new HighWaterMark(), MonitoringSettings.DEFAULTS);
+        RecoverySettings settings = new RecoverySettings(
+                host,
+                names,
+                incarnation,
+                7,
+                host,
+                0,
+                16,
+                false,
+                firstOfBoot,
+                false,
+                0,
+                0,
+                new HighWaterMark(),
+                MonitoringSettings.DEFAULTS);
         boots[host] += firstOfBoot ? 1 : 0;
         links[host] = new FateLink(host, boots[host]);
         AgentConfig config = new AgentConfig(

@@ -19,11 +19,14 @@ class RecoveryLinkTest {
     private RecoveryView view = link.view;
 
     private static RecoveryLink linkOf(QuorumFixture fixture) {
-        AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
+        AgentConfig config =
+                new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
         return new RecoveryLink(
                 config,
                 new StatefileLoop(fixture.pool, 0, 100),
-                new Invariants(new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), false),
+                new Invariants(
+                        new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)),
+                        false),
                 new ArrayList<>(),
                 false);
     }

@@ -32,8 +32,19 @@ class StallWatchTest {
     private final StallWatch stalls;
 
     StallWatchTest() {
-        AgentConfig config =
-                new AgentConfig(QuorumPools.pool(2, fixture.pool.timings(), PoolConfig.Mode.INTEROP), 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
+        AgentConfig config = new AgentConfig(
+                QuorumPools.pool(2, fixture.pool.timings(), PoolConfig.Mode.INTEROP),
+                0,
+                100,
+                true,
+                null,
+                0,
+                0,
+                0,
+                0,
+                null,
+                false,
+                new FateLink(0, 0));
         Reporter reporter = new Reporter(config, fixture.quorum, null, null, null); // nobody asks it for a report
         EvictionNotice eviction = new EvictionNotice(config, fixture.quorum, QuorumRules.OURS);
         OutageReporter outages = new OutageReporter(config, fixture.quorum);

@@ -22,24 +22,6 @@ public final class QuorumRules {
         this.tally = tally;
     }
 
-    /**
-     * Returns this instance unchanged, because rules cannot be switched off. Use {@code Simulation.withBug} to see what
-     * happens when a rule is broken.
-     */
-    public QuorumRules without(QuorumRule rule) {
-        return this;
-    }
-
-    /** Returns this instance unchanged, because the wait before a removal cannot be shortened. */
-    public QuorumRules withWaitFactor(double factor) {
-        return this;
-    }
-
-    /** Returns true, because every rule always applies. */
-    public boolean keep(QuorumRule rule) {
-        return true;
-    }
-
     /** Returns an instance that counts branches in the given tally. */
     public QuorumRules countedIn(RuleTally branches) {
         return new QuorumRules(branches);

@@ -115,8 +115,7 @@ public interface PoolNews {
      *
      * @param ofStatefile whether the statefile was silent, rather than the network
      */
-    record LimitNear(int host, boolean ofStatefile, String sentence) implements PoolNews {
-    }
+    record LimitNear(int host, boolean ofStatefile, String sentence) implements PoolNews {}
 
     /**
      * A host's management agent (the service that manages its VMs) is unhealthy, but the host will not be reset. Either

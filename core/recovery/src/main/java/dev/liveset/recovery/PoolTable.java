@@ -51,7 +51,17 @@ public record PoolTable(
             int hostFailuresToTolerate,
             List<ConfirmedDead> confirmedDead,
             List<VmRecord> vms) {
-        this(epoch, sequence, haEnabled, hostFailuresToTolerate, confirmedDead, vms, false, PoolIntent.NONE, Attributes.NONE, List.of());
+        this(
+                epoch,
+                sequence,
+                haEnabled,
+                hostFailuresToTolerate,
+                confirmedDead,
+                vms,
+                false,
+                PoolIntent.NONE,
+                Attributes.NONE,
+                List.of());
     }
 
     public PoolTable {

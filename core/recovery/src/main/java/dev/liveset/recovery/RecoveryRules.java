@@ -27,14 +27,6 @@ public final class RecoveryRules {
         this.tally = tally;
     }
 
-    /**
-     * Returns this instance unchanged, because rules can no longer be switched off. Use {@code Simulation.withBug} to
-     * see what happens when a rule is broken.
-     */
-    public RecoveryRules without(RecoveryRule rule) {
-        return this;
-    }
-
     /** Returns an instance that counts branches in the given tally. */
     public RecoveryRules countedIn(RuleTally branches) {
         return new RecoveryRules(branches, treatsPoolAsLarge);

@@ -125,9 +125,6 @@ public final class RecoveryView {
     /** Whether a different machine has ever been seen to write this host's section of the statefile. */
     public boolean onOtherMachine;
 
-    /** Always false. It remains for programs that were written against release 0.2.0. */
-    public boolean hasFormerOwner;
-
     /** Whether this machine lacks a unique hardware id. */
     public boolean hardwareUnknown;
 

@@ -131,7 +131,26 @@ class AgentStartTest {
         for (int machine : new int[] {0, RecoveryFixture.MACHINE + 1}) {
             RecoveryFixture fixture = new RecoveryFixture(1, 2, true, RecoveryRules.ALL);
             List<Claim> claims = List.of(new Claim(ONE, PERMIT, ClaimState.RUNNING));
-            fixture.own = new Manifest(1, 9, 7, 0, RecoveryFixture.BOOT - 1, false, 0, 0, 4096, claims, List.of(), machine, true, false, List.of(), 0, false, false, Manifest.Fitness.FIT);
+            fixture.own = new Manifest(
+                    1,
+                    9,
+                    7,
+                    0,
+                    RecoveryFixture.BOOT - 1,
+                    false,
+                    0,
+                    0,
+                    4096,
+                    claims,
+                    List.of(),
+                    machine,
+                    true,
+                    false,
+                    List.of(),
+                    0,
+                    false,
+                    false,
+                    Manifest.Fitness.FIT);
             fixture.view.hardwareUnknown = true;
             fixture.pass(5000);
             assertEquals(machine == 0, fixture.recovery.readyToJoin());
@@ -155,7 +174,26 @@ class AgentStartTest {
         for (int machine : new int[] {RecoveryFixture.MACHINE, RecoveryFixture.MACHINE + 1}) {
             RecoveryFixture fixture = fixture(RecoveryFixture.BOOT - 1, false);
             List<Claim> claims = List.of(new Claim(ONE, PERMIT, ClaimState.RUNNING));
-            fixture.own = new Manifest(1, 9, 7, 0, RecoveryFixture.BOOT - 1, false, 0, 0, 4096, claims, List.of(), machine, true, false, List.of(), 0, false, false, Manifest.Fitness.FIT);
+            fixture.own = new Manifest(
+                    1,
+                    9,
+                    7,
+                    0,
+                    RecoveryFixture.BOOT - 1,
+                    false,
+                    0,
+                    0,
+                    4096,
+                    claims,
+                    List.of(),
+                    machine,
+                    true,
+                    false,
+                    List.of(),
+                    0,
+                    false,
+                    false,
+                    Manifest.Fitness.FIT);
             fixture.pass(5000);
             assertEquals(machine == RecoveryFixture.MACHINE, fixture.recovery.readyToJoin());
         }
@@ -179,7 +217,8 @@ class AgentStartTest {
                 fixture.own.claims());
         Permit none = new Permit(0, 0, 1, RecoveryFixture.INCARNATION);
         assertEquals(
-                List.of(new Claim(TWO, none, ClaimState.RUNNING, Claim.Migration.NONE, true, Claim.Problem.NONE, 0)), fixture.own.foreign());
+                List.of(new Claim(TWO, none, ClaimState.RUNNING, Claim.Migration.NONE, true, Claim.Problem.NONE, 0)),
+                fixture.own.foreign());
     }
 
     @Test

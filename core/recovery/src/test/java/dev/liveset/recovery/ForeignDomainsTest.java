@@ -23,7 +23,26 @@ class ForeignDomainsTest {
         long epoch = fixture.ownTable.epoch();
         fixture.peers.put(
                 2,
-                new Manifest(2, 5, 50, 0, 2, false, 0, epoch, 4096, claims, List.of(), 0, false, false, foreign, 0, true, false, Manifest.Fitness.FIT));
+                new Manifest(
+                        2,
+                        5,
+                        50,
+                        0,
+                        2,
+                        false,
+                        0,
+                        epoch,
+                        4096,
+                        claims,
+                        List.of(),
+                        0,
+                        false,
+                        false,
+                        foreign,
+                        0,
+                        true,
+                        false,
+                        Manifest.Fitness.FIT));
         fixture.view.regionSequence[2] = 50;
         MasterFixture.die(fixture, 2);
     }

@@ -85,7 +85,19 @@ class HaOffTest {
         VmRecord given = vm(ONE, 512, Protection.RESTART)
                 .withDesired(true)
                 .withAssignment(new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION));
-        member.follow(0, new PoolTable(EPOCH, 1, !haOff, 1, List.of(), List.of(given), haOff, PoolIntent.NONE, Attributes.NONE, List.of()));
+        member.follow(
+                0,
+                new PoolTable(
+                        EPOCH,
+                        1,
+                        !haOff,
+                        1,
+                        List.of(),
+                        List.of(given),
+                        haOff,
+                        PoolIntent.NONE,
+                        Attributes.NONE,
+                        List.of()));
         member.pass(500);
         return member;
     }
@@ -121,7 +133,19 @@ class HaOffTest {
         VmRecord given = vm(ONE, 512, Protection.RESTART)
                 .withDesired(true)
                 .withAssignment(new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION));
-        member.follow(0, new PoolTable(EPOCH, 1, false, 1, List.of(), List.of(given), true, PoolIntent.NONE, Attributes.NONE, List.of()));
+        member.follow(
+                0,
+                new PoolTable(
+                        EPOCH,
+                        1,
+                        false,
+                        1,
+                        List.of(),
+                        List.of(given),
+                        true,
+                        PoolIntent.NONE,
+                        Attributes.NONE,
+                        List.of()));
         assertEquals(1, member.own.claims().size());
 
         member.view.reads++;

@@ -13,8 +13,21 @@ class LivesetOnlyRecoveryTest {
     @Test
     void shouldTellOnceOfASilentHostThatItNeverHadInItsLiveset() {
         RecoveryFixture fixture = new RecoveryFixture(0, 5, false, RecoveryRules.ALL);
-        LivesetOnlyRecovery recovery = new LivesetOnlyRecovery(
-                new RecoverySettings(0, List.of("a", "b", "c", "d", "e"), 1, 0, 1, 0, 1, false, true, false, 0, 0, new HighWaterMark(), MonitoringSettings.DEFAULTS));
+        LivesetOnlyRecovery recovery = new LivesetOnlyRecovery(new RecoverySettings(
+                0,
+                List.of("a", "b", "c", "d", "e"),
+                1,
+                0,
+                1,
+                0,
+                1,
+                false,
+                true,
+                false,
+                0,
+                0,
+                new HighWaterMark(),
+                MonitoringSettings.DEFAULTS));
         fixture.view.online = true;
         fixture.view.statefileUsable = true;
         fixture.view.liveset = 0b00011;

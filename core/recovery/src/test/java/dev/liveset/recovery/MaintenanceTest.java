@@ -209,7 +209,17 @@ class MaintenanceTest {
         List<VmRecord> vms = List.of(vm(ONE, 512, RESTART).withDesired(true), vm(TWO, 512, RESTART));
         fixture.tables.put(
                 0,
-                new PoolTable(64, 8, true, 0, List.of(), vms, false, fixture.tables.get(0).intent(), Attributes.NONE, List.of()));
+                new PoolTable(
+                        64,
+                        8,
+                        true,
+                        0,
+                        List.of(),
+                        vms,
+                        false,
+                        fixture.tables.get(0).intent(),
+                        Attributes.NONE,
+                        List.of()));
         fixture.running = Set.of(TWO);
         fixture.pass(10_000);
         assertFalse(fixture.recovery.readyToJoin(), "the pool does not run that one");
@@ -222,10 +232,40 @@ class MaintenanceTest {
     void shouldJoinOnceWhenItsFormerClaimsHoldUpVms() {
         RecoveryFixture fixture = new RecoveryFixture(1, 3, false, RecoveryRules.ALL, true);
         PoolIntent intent = new PoolIntent(HostSet.of(1), 0, 0, 0, false);
-        fixture.tables.put(0, new PoolTable(64, 7, true, 0, List.of(), List.of(vm(ONE, 512, RESTART)), false, intent, Attributes.NONE, List.of()));
+        fixture.tables.put(
+                0,
+                new PoolTable(
+                        64,
+                        7,
+                        true,
+                        0,
+                        List.of(),
+                        List.of(vm(ONE, 512, RESTART)),
+                        false,
+                        intent,
+                        Attributes.NONE,
+                        List.of()));
         List<Claim> claims = List.of(new Claim(ONE, new Permit(64, 1, 1, 4), ClaimState.RUNNING));
-        fixture.own =
-                new Manifest(1, 4, 1, 0, 1, false, 0, 64, 4096, claims, List.of(), RecoveryFixture.MACHINE, true, true, List.of(), 0, false, false, Manifest.Fitness.FIT);
+        fixture.own = new Manifest(
+                1,
+                4,
+                1,
+                0,
+                1,
+                false,
+                0,
+                64,
+                4096,
+                claims,
+                List.of(),
+                RecoveryFixture.MACHINE,
+                true,
+                true,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
         fixture.pass(5_000);
         assertTrue(fixture.recovery.readyToJoin());
     }
@@ -234,7 +274,26 @@ class MaintenanceTest {
     void shouldJoinOnceWhenItsOwnTableIsLost() {
         RecoveryFixture fixture = startingInMaintenance();
         fixture.ownTable = PoolTable.EMPTY;
-        fixture.own = new Manifest(1, 4, 1, 0, 1, false, 0, 64, 4096, List.of(), List.of(), RecoveryFixture.MACHINE, false, true, List.of(), 0, false, false, Manifest.Fitness.FIT);
+        fixture.own = new Manifest(
+                1,
+                4,
+                1,
+                0,
+                1,
+                false,
+                0,
+                64,
+                4096,
+                List.of(),
+                List.of(),
+                RecoveryFixture.MACHINE,
+                false,
+                true,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
         fixture.pass(10_000);
         assertFalse(fixture.recovery.readyToJoin());
 

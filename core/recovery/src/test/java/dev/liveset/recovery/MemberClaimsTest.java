@@ -103,7 +103,8 @@ class MemberClaimsTest {
         follow(fixture, 1, VM.withAssignment(HERE));
         fixture.running = Set.of(ONE);
         fixture.started(fixture.starts.get(0), CallOutcome.DONE);
-        Claim arriving = new Claim(ONE, new Permit(0, 0, 2, 5), ClaimState.UNKNOWN, Claim.Migration.NONE, true, Claim.Problem.NONE, 0);
+        Claim arriving = new Claim(
+                ONE, new Permit(0, 0, 2, 5), ClaimState.UNKNOWN, Claim.Migration.NONE, true, Claim.Problem.NONE, 0);
         fixture.peer(2, 5, 2, true, EPOCH, List.of(arriving), List.of());
         sees(fixture, VmState.MIGRATED);
         fixture.pass(5000);

@@ -347,7 +347,10 @@ public class MemberStoriesTest {
     private static RecoveryFixture emptyAndDisarmingWhileHaIsOff(boolean hasFailedWrite) {
         RecoveryFixture fixture = RecoveryFixture.online(1, 2, RecoveryRules.ALL);
         fixture.writesFail = hasFailedWrite;
-        fixture.follow(0, new PoolTable(EPOCH, 1, false, 1, List.of(), List.of(), true, PoolIntent.NONE, Attributes.NONE, List.of()));
+        fixture.follow(
+                0,
+                new PoolTable(
+                        EPOCH, 1, false, 1, List.of(), List.of(), true, PoolIntent.NONE, Attributes.NONE, List.of()));
         fixture.writesFail = false;
         fixture.view.watchdogTimeoutMillis = 0;
         fixture.pass(2_000);

@@ -81,13 +81,21 @@ class MigratedOutTest {
     }
 
     private static Claim found(boolean arrived) {
-        return new Claim(ONE, new Permit(0, 0, 2, 5), ClaimState.RUNNING, Claim.Migration.NONE, arrived, Claim.Problem.NONE, 0);
+        return new Claim(
+                ONE, new Permit(0, 0, 2, 5), ClaimState.RUNNING, Claim.Migration.NONE, arrived, Claim.Problem.NONE, 0);
     }
 
     @Test
     void shouldRecordItAsGoneWhenItsSourceDiesWhileLookingForIt() {
         RecoveryFixture fixture = MasterFixture.runningOnHostOne(3, Protection.RESTART);
-        Claim looking = new Claim(ONE, assignment(fixture, ONE), ClaimState.UNKNOWN, Claim.Migration.UNRESOLVED, false, Claim.Problem.NONE, 0);
+        Claim looking = new Claim(
+                ONE,
+                assignment(fixture, ONE),
+                ClaimState.UNKNOWN,
+                Claim.Migration.UNRESOLVED,
+                false,
+                Claim.Problem.NONE,
+                0);
         fixture.promise(1, List.of(looking), List.of());
         assertFalse(record(fixture, ONE).gone());
         MasterFixture.die(fixture, 1);
@@ -105,7 +113,8 @@ class MigratedOutTest {
         fixture.follow(0, table(2, RUNNING));
         fixture.pass(5000);
         assertEquals(
-                List.of(new Claim(ONE, PERMIT, ClaimState.UNKNOWN, Claim.Migration.OUTSIDE, true, Claim.Problem.NONE, 0)),
+                List.of(new Claim(
+                        ONE, PERMIT, ClaimState.UNKNOWN, Claim.Migration.OUTSIDE, true, Claim.Problem.NONE, 0)),
                 fixture.own.claims());
         fixture.follow(0, table(3, RUNNING.asGone()));
         assertEquals(List.of(), fixture.own.claims());
@@ -126,7 +135,8 @@ class MigratedOutTest {
         Permit move = new Permit(EPOCH, 2, 2, 5);
         for (boolean arrived : new boolean[] {true, false}) {
             RecoveryFixture fixture = source();
-            List<Claim> incoming = List.of(new Claim(ONE, move, ClaimState.INCOMING, Claim.Migration.NONE, arrived, Claim.Problem.NONE, 0));
+            List<Claim> incoming = List.of(
+                    new Claim(ONE, move, ClaimState.INCOMING, Claim.Migration.NONE, arrived, Claim.Problem.NONE, 0));
             fixture.peers.put(
                     2,
                     new Manifest(
@@ -154,7 +164,16 @@ class MigratedOutTest {
             fixture.stopped(fixture.stops.get(0), CallOutcome.RETURNED_LATE);
             migrate(fixture);
             assertEquals(
-                    arrived ? List.of() : List.of(new Claim(ONE, PERMIT, ClaimState.UNKNOWN, Claim.Migration.OUTSIDE, false, Claim.Problem.NONE, 0)),
+                    arrived
+                            ? List.of()
+                            : List.of(new Claim(
+                                    ONE,
+                                    PERMIT,
+                                    ClaimState.UNKNOWN,
+                                    Claim.Migration.OUTSIDE,
+                                    false,
+                                    Claim.Problem.NONE,
+                                    0)),
                     fixture.own.claims());
         }
     }

@@ -129,7 +129,26 @@ class PoolOffTest {
         fixture.tables.put(2, off(new Permit(Permit.epoch(1, 2), 1, 2, 5)));
         fixture.peers.put(
                 1,
-                new Manifest(1, 5, 1, 0, 1, true, 2000, 0, 4096, List.of(), List.of(), 0, true, false, List.of(), 0, true, false, Manifest.Fitness.FIT));
+                new Manifest(
+                        1,
+                        5,
+                        1,
+                        0,
+                        1,
+                        true,
+                        2000,
+                        0,
+                        4096,
+                        List.of(),
+                        List.of(),
+                        0,
+                        true,
+                        false,
+                        List.of(),
+                        0,
+                        true,
+                        false,
+                        Manifest.Fitness.FIT));
         die(fixture, 2);
         takeOver(fixture);
         assertEquals(Hold.OFF, record(fixture, ONE).hold());
@@ -155,7 +174,17 @@ class PoolOffTest {
     private static PoolTable off(Permit last) {
         VmRecord vm =
                 vm(ONE, 512, UNPROTECTED).withDesired(true).withAssignment(last).withHold(Hold.OFF);
-        return new PoolTable(last.epoch(), 9, true, 0, List.of(), List.of(vm), false, PoolIntent.NONE.withPoolOff(true).by(5), Attributes.NONE, List.of());
+        return new PoolTable(
+                last.epoch(),
+                9,
+                true,
+                0,
+                List.of(),
+                List.of(vm),
+                false,
+                PoolIntent.NONE.withPoolOff(true).by(5),
+                Attributes.NONE,
+                List.of());
     }
 
     private static List<VmId> started(RecoveryFixture fixture) {

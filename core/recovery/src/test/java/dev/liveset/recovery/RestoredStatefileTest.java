@@ -106,7 +106,26 @@ class RestoredStatefileTest {
         long epoch = fixture.ownTable.epoch();
         fixture.peers.put(
                 2,
-                new Manifest(2, 5, 50, 0, 2, true, 2000, epoch, 4096, List.of(), List.of(), 0, true, false, List.of(), 0b10, true, false, Manifest.Fitness.FIT));
+                new Manifest(
+                        2,
+                        5,
+                        50,
+                        0,
+                        2,
+                        true,
+                        2000,
+                        epoch,
+                        4096,
+                        List.of(),
+                        List.of(),
+                        0,
+                        true,
+                        false,
+                        List.of(),
+                        0b10,
+                        true,
+                        false,
+                        Manifest.Fitness.FIT));
         fixture.view.regionSequence[2] = 50;
         fixture.settle();
         MasterFixture.die(fixture, 1);

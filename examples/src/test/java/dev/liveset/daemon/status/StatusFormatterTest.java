@@ -86,7 +86,8 @@ class StatusFormatterTest {
     }
 
     private PoolStatus status() {
-        PoolTable table = new PoolTable(64, 9, haEnabled, target, List.of(), vms, !haEnabled, intent, Attributes.NONE, List.of());
+        PoolTable table =
+                new PoolTable(64, 9, haEnabled, target, List.of(), vms, !haEnabled, intent, Attributes.NONE, List.of());
         return new PoolStatus(
                 0,
                 Phase.STARTED,
@@ -280,7 +281,26 @@ class StatusFormatterTest {
     void shouldAskForAConfirmationWhereALostHostMayStillStartAVmOrCannotBeRead() {
         vm(WEB, "web", 600, 2);
         liveset = 0b011;
-        manifests[2] = new Manifest(2, 5, 1, 0, 2, false, 0, 0, 1024, List.of(), List.of(), 0, true, true, List.of(), 0, false, false, Manifest.Fitness.FIT);
+        manifests[2] = new Manifest(
+                2,
+                5,
+                1,
+                0,
+                2,
+                false,
+                0,
+                0,
+                1024,
+                List.of(),
+                List.of(),
+                0,
+                true,
+                true,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
         assertTrue(text().contains("had no armed watchdog and may still start it"), text());
         manifests[2] = null;
         assertTrue(text().contains("record of what runs on h3 cannot be read"), text());

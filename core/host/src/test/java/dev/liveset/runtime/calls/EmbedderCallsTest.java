@@ -254,11 +254,17 @@ class EmbedderCallsTest {
 
         usual.stop(12 * SECOND, move(2), Attributes.NONE);
         assertEquals(List.of(CallOutcome.FAILED), stops());
-        usual.stop(12 * SECOND, new Effect.StopVm(MINION, PERMIT, 3, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
+        usual.stop(
+                12 * SECOND,
+                new Effect.StopVm(MINION, PERMIT, 3, VmStop.Reason.SHUTDOWN, -1, null, true),
+                Attributes.NONE);
         usual.expire(59 * SECOND);
         assertEquals(List.of(CallOutcome.TIMED_OUT), stops());
         usual.expire(60 * SECOND);
-        usual.stop(61 * SECOND, new Effect.StopVm(MINION, PERMIT, 4, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE);
+        usual.stop(
+                61 * SECOND,
+                new Effect.StopVm(MINION, PERMIT, 4, VmStop.Reason.SHUTDOWN, -1, null, true),
+                Attributes.NONE);
         assertEquals(List.of(CallOutcome.RETURNED_LATE, CallOutcome.DONE), stops());
         assertEquals(List.of("start 1", "stop 1", "stop 1"), List.copyOf(hypervisor.begun));
     }
@@ -271,7 +277,9 @@ class EmbedderCallsTest {
         calls.expire(DEADLINE);
         assertEquals("1 TIMED_OUT", started());
         calls.stop(
-                DEADLINE, new Effect.StopVm(MINION, PERMIT, 2, VmStop.Reason.SHUTDOWN, -1, null, true), Attributes.NONE); // Begins once the start has thrown.
+                DEADLINE,
+                new Effect.StopVm(MINION, PERMIT, 2, VmStop.Reason.SHUTDOWN, -1, null, true),
+                Attributes.NONE); // Begins once the start has thrown.
         hypervisor.letGo.countDown();
         assertEquals(Event.VmStopped.class, answers.poll(10, TimeUnit.SECONDS).getClass());
     }

@@ -21,7 +21,8 @@ class ConfigMismatchCheckTest {
     private static final PoolConfig POOL = AgentComponents.pool(3, PoolConfig.Mode.STRICT);
     private static final long T2 = POOL.timings().statefileTimeoutNanos();
 
-    private final ConfigMismatchCheck config = new ConfigMismatchCheck(new AgentConfig(POOL, 0, 7, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)));
+    private final ConfigMismatchCheck config = new ConfigMismatchCheck(
+            new AgentConfig(POOL, 0, 7, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)));
     private final StatefileSnapshot snapshot = new StatefileSnapshot();
 
     private void write(int host, int hosts, int timings) {

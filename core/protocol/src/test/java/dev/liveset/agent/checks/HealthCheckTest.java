@@ -31,7 +31,8 @@ class HealthCheckTest {
         HealthSettings settings =
                 new HealthSettings(Duration.ofSeconds(60), Duration.ofSeconds(10), 0, Duration.ofSeconds(30));
         PoolConfig pool = AgentComponents.pool(2, PoolConfig.Mode.STRICT);
-        return new HealthCheck(new AgentConfig(pool, 0, 7, true, settings, 0, 0, 0, resets, null, false, new FateLink(0, 0)), effects);
+        return new HealthCheck(
+                new AgentConfig(pool, 0, 7, true, settings, 0, 0, 0, resets, null, false, new FateLink(0, 0)), effects);
     }
 
     /** Goes on for so long, and answers every question that the agent is not well; the evidence of a fence, or null. */

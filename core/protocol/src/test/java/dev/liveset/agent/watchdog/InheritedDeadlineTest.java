@@ -18,7 +18,8 @@ class InheritedDeadlineTest {
     private static final long MILLI = 1_000_000L;
 
     private final QuorumFixture fixture = QuorumFixture.online(2, 0);
-    private final AgentConfig config = new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
+    private final AgentConfig config =
+            new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
     private final Arming arming = new Arming(fixture.pool.timings());
     private final Lease lease = new Lease(config, arming, fixture.quorum, new OutageReporter(config, fixture.quorum));
 

@@ -143,7 +143,11 @@ public class LeaseTest {
                     case "keptOut" -> 0L;
                     default -> throw new AssertionError(method);
                 });
-        Lease made = new Lease(new AgentConfig(pool, 0, BOOT, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), arming, quorum, null);
+        Lease made = new Lease(
+                new AgentConfig(pool, 0, BOOT, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)),
+                arming,
+                quorum,
+                null);
         OutageFacts facts = new OutageFacts();
         facts.readBackNanos = 0;
         made.goOn(facts);

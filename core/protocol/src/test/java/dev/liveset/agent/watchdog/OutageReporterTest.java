@@ -17,8 +17,9 @@ class OutageReporterTest {
     private static final long MILLI = 1_000_000L;
 
     private final QuorumFixture fixture = QuorumFixture.online(2, 0);
-    private final OutageReporter outages =
-            new OutageReporter(new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), fixture.quorum);
+    private final OutageReporter outages = new OutageReporter(
+            new AgentConfig(fixture.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)),
+            fixture.quorum);
 
     /** Host 1 is heard again after such a silence. */
     private void hearsAfter(long millis) {
@@ -66,7 +67,9 @@ class OutageReporterTest {
     @Test
     void shouldTellOfItsOwnNetworkWhenSeveralHostsWereMissing() {
         QuorumFixture three = QuorumFixture.online(3, 0);
-        OutageReporter own = new OutageReporter(new AgentConfig(three.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)), three.quorum);
+        OutageReporter own = new OutageReporter(
+                new AgentConfig(three.pool, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)),
+                three.quorum);
         for (int host = 1; host <= 2; host++) {
             own.onHeard(three.quorum.heardNanos(host), host, three.quorum.heardNanos(host) - 1_500 * MILLI);
         }

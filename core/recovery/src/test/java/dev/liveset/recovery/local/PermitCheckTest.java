@@ -14,8 +14,21 @@ import org.junit.jupiter.api.Test;
 
 class PermitCheckTest {
     private static final VmId VM = new VmId(0, 1);
-    private final RecoverySettings settings =
-            new RecoverySettings(1, List.of("a", "b"), 5, 0, 1, 1024, 8, false, false, false, 0, 0, new HighWaterMark(), MonitoringSettings.DEFAULTS);
+    private final RecoverySettings settings = new RecoverySettings(
+            1,
+            List.of("a", "b"),
+            5,
+            0,
+            1,
+            1024,
+            8,
+            false,
+            false,
+            false,
+            0,
+            0,
+            new HighWaterMark(),
+            MonitoringSettings.DEFAULTS);
 
     @Test
     void shouldTakeOnlyAPermitForThisHostThisIncarnationAndThePromisedEpochThatWasNotAnswered() {

@@ -189,21 +189,6 @@ class LibvirtDomainsTest {
     }
 
     @Test
-    void shouldStillServeProgramsOfTheLastRelease() throws Exception {
-        try (TestDriver driver = new TestDriver(directory);
-                LibvirtSetup setup = new LibvirtSetup(directory, TestDriver.URI, Duration.ofMinutes(1))) {
-            define(driver, xml(""));
-            LibvirtSetup.Domain domain = setup.local("db").orElseThrow();
-
-            assertTrue(setup.share(domain));
-            assertFalse(setup.share(domain));
-            assertEquals(domain, setup.shared(VM));
-            setup.unshare(VM);
-            assertEquals(Map.of(), setup.shared());
-        }
-    }
-
-    @Test
     void shouldWarnOfADeviceThatEachKernelNumbersByItself() throws Exception {
         try (TestDriver driver = new TestDriver(directory);
                 LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
