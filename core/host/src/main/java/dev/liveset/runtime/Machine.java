@@ -10,10 +10,10 @@ import dev.liveset.runtime.disk.DiskThread;
 import dev.liveset.runtime.disk.ParkingThread;
 import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
-import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.support.StateFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -49,7 +49,7 @@ interface Machine extends DiskMachine {
     }
 
     /** Returns the host's state files. Throws {@link dev.liveset.LivesetException} if they are unavailable. */
-    HostFiles stateFiles();
+    StateFiles stateFiles();
 
     /** Returns the resume record for the next agent. Every effect is recorded there before it is executed. */
     ResumeNotes resumeNotes();

@@ -5,6 +5,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolEditions;
 import dev.liveset.runtime.state.NewDiskFile;
+import dev.liveset.runtime.support.StateFiles;
 import dev.liveset.statefile.PoolWord;
 import java.nio.file.Path;
 import java.util.function.Function;

@@ -18,13 +18,13 @@ import dev.liveset.runtime.calls.HypervisorPort;
 import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.state.BootFile;
-import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.MachineBoot;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.state.StateDirectory;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.CallbackThreads;
 import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.support.StateFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -86,9 +86,9 @@ final class RealMachine implements Machine {
     }
 
     @Override
-    public HostFiles stateFiles() {
+    public StateFiles stateFiles() {
         directory = StateDirectory.open(spec.stateDirectory());
-        HostFiles files =
+        StateFiles files =
                 spec.resumeDirectory() == null ? directory : directory.notingIn(spec.resumeDirectory(), spec.self());
         try {
             if (spec.bootId() == null && StartOrResume.wasFenced(spec, files, bootId())) {

@@ -3,10 +3,10 @@ package dev.liveset.runtime;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.LifeNote;
-import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.IncarnationFile;
 import dev.liveset.runtime.state.NewDiskFile;
 import dev.liveset.runtime.state.ResumeNotes;
+import dev.liveset.runtime.support.StateFiles;
 import dev.liveset.runtime.verdicts.Quarantine;
 import java.io.IOException;
 import java.util.UUID;
@@ -22,7 +22,7 @@ import java.util.UUID;
 record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean followsUnarmed) {
     /** Throws {@link LivesetException} if the host must stay out of the pool or its files are unusable. */
     static StartOrResume begin(
-            HostSpec spec, Machine machine, HostFiles files, IncarnationFile incarnations, UUID bootId) {
+            HostSpec spec, Machine machine, StateFiles files, IncarnationFile incarnations, UUID bootId) {
         int self = spec.pool().indexOf(spec.self());
         NewDiskFile.requireCurrent(files, spec.pool(), spec.nextPool() != null && spec.disks() != null);
         boolean mayGoOn = spec.pool().mode() == PoolConfig.Mode.STRICT; // xhad cannot handle a resume
@@ -78,7 +78,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
     }
 
     /** Returns whether the watchdog of an earlier process has stopped every VM, without a reboot. */
-    static boolean wasFenced(HostSpec spec, HostFiles files, UUID bootId) {
+    static boolean wasFenced(HostSpec spec, StateFiles files, UUID bootId) {
         long deadlineNanos = endsOnlyProcesses(spec) ? ResumeNotes.deadlineNanos(files, bootId) : 0;
         return deadlineNanos != 0
                 && spec.clock().getAsLong() - deadlineNanos

@@ -19,11 +19,11 @@ import dev.liveset.runtime.calls.NoOpHypervisor;
 import dev.liveset.runtime.disk.DiskThread;
 import dev.liveset.runtime.disk.RegionLanes;
 import dev.liveset.runtime.disk.StatefileWork;
-import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.DirectExecutor;
+import dev.liveset.runtime.support.StateFiles;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -66,6 +66,7 @@ public final class VirtualHost {
         /**
          * Returns the host's state files. Throws {@link dev.liveset.LivesetException} if another agent is using them.
          */
+        @SuppressWarnings("exports")
         StateFiles stateFiles();
 
         /** Returns what the last agent has noted in the state files, without opening them. May be null. */
@@ -320,7 +321,7 @@ public final class VirtualHost {
         }
 
         @Override
-        public HostFiles stateFiles() {
+        public StateFiles stateFiles() {
             return world.stateFiles();
         }
 

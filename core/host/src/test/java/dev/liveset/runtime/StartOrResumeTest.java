@@ -12,9 +12,9 @@ import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.agent.LifeNote;
-import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.IncarnationFile;
 import dev.liveset.runtime.state.ResumeNotes;
+import dev.liveset.runtime.support.StateFiles;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +41,7 @@ class StartOrResumeTest {
     @TempDir
     Path directory;
 
-    /** @param write the method of {@link HostFiles} after which the first successor dies */
+    /** @param write the method of {@link StateFiles} after which the first successor dies */
     @ParameterizedTest
     @ValueSource(strings = {"note", "replace"})
     void shouldResumeAfterASecondCrashDuringTheTakeover(String write) {
@@ -57,11 +57,11 @@ class StartOrResumeTest {
                 .goesOn(directory)
                 .spec();
         RealMachine machine = new RealMachine(spec);
-        try (HostFiles files = machine.stateFiles()) {
+        try (StateFiles files = machine.stateFiles()) {
             new IncarnationFile(files).next(INCARNATION, BOOT);
             new ResumeNotes().begin(files, POOL, BOOT, INCARNATION, armedAndOnline());
 
-            HostFiles dying = dyingAfter(write, files);
+            StateFiles dying = dyingAfter(write, files);
             assertThrows(
                     Crash.class, () -> StartOrResume.begin(spec, machine, dying, new IncarnationFile(dying), BOOT));
 
@@ -80,9 +80,9 @@ class StartOrResumeTest {
         return note;
     }
 
-    private HostFiles dyingAfter(String write, HostFiles files) {
-        return (HostFiles) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {HostFiles.class}, (proxy, method, arguments) -> {
+    private StateFiles dyingAfter(String write, StateFiles files) {
+        return (StateFiles) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StateFiles.class}, (proxy, method, arguments) -> {
                     Object result = method.invoke(files, arguments);
                     if (method.getName().equals(write)) {
                         throw new Crash();

@@ -2,7 +2,7 @@ package dev.liveset.member;
 
 import dev.liveset.HostSet;
 import dev.liveset.member.support.Chore;
-import dev.liveset.runtime.StateFiles;
+import dev.liveset.runtime.support.StateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

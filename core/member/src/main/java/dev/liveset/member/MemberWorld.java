@@ -6,7 +6,7 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.HostBuilder;
 import dev.liveset.runtime.HostRuntime;
 import dev.liveset.runtime.StartResult;
-import dev.liveset.runtime.StateFiles;
+import dev.liveset.runtime.support.StateFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,6 +83,7 @@ public interface MemberWorld {
     }
 
     /** Returns the files in the host's state directory, without locking it. */
+    @SuppressWarnings("exports")
     StateFiles stateFiles(Path directory);
 
     /** Builds an agent with the given configuration of the pool. */

@@ -8,10 +8,10 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.runtime.state.HostFiles;
 import dev.liveset.runtime.state.StateDirectory;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.support.StateFiles;
 import dev.liveset.sim.SimPools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class QuarantineTest {
     }
 
     private void check(long minute) {
-        try (HostFiles files = StateDirectory.open(directory)) {
+        try (StateFiles files = StateDirectory.open(directory)) {
             Quarantine.check(files, 1, SLOTS, BEGAN + minute * MINUTE);
         }
     }
@@ -78,7 +78,7 @@ class QuarantineTest {
 
     @Test
     void shouldNotCountWhatAHostInShadowModeWouldHaveDone() throws IOException {
-        try (HostFiles files = StateDirectory.open(directory)) {
+        try (StateFiles files = StateDirectory.open(directory)) {
             VerdictStore verdictStore = new VerdictStore(
                     files,
                     SLOTS,

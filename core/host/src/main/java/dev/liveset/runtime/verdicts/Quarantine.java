@@ -4,7 +4,7 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.runtime.state.HostFiles;
+import dev.liveset.runtime.support.StateFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class Quarantine {
     private Quarantine() {}
 
     /** Throws {@link LivesetException} if this host must stay out of the pool. */
-    public static void check(HostFiles files, int self, List<HostId> slots, long nowMillis) {
+    public static void check(StateFiles files, int self, List<HostId> slots, long nowMillis) {
         List<Long> fences = fences(files, self, slots);
         int last = fences.size() - 1;
         for (int first = 0; first + MANY - 1 <= last; first++) {
@@ -38,7 +38,7 @@ public final class Quarantine {
     }
 
     /** Returns the times at which this host fenced itself, oldest first. Unreadable data does not keep the host out. */
-    private static List<Long> fences(HostFiles files, int self, List<HostId> slots) {
+    private static List<Long> fences(StateFiles files, int self, List<HostId> slots) {
         List<Long> fences = new ArrayList<>();
         try {
             for (StoredVerdict told :

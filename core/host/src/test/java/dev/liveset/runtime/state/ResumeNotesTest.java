@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.LifeNote;
 import dev.liveset.runtime.net.HeartbeatAddressesTest;
+import dev.liveset.runtime.support.StateFiles;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,19 +21,19 @@ class ResumeNotesTest {
     void aDeadlineCountsOnlyIfItsWatchdogEndedEveryVm(boolean endsEveryVm, long expected, @TempDir Path directory) {
         LifeNote armed = new LifeNote();
         armed.deadlineNanos = 42;
-        try (HostFiles files = open(directory)) {
+        try (StateFiles files = open(directory)) {
             ResumeNotes notes = new ResumeNotes();
             notes.noteReach(endsEveryVm);
             notes.begin(files, POOL, BOOT, 1, armed);
         }
 
-        try (HostFiles files = open(directory)) {
+        try (StateFiles files = open(directory)) {
             assertEquals(expected, ResumeNotes.deadlineNanos(files, BOOT));
             assertEquals(0, ResumeNotes.deadlineNanos(files, new UUID(3, 4)));
         }
     }
 
-    private static HostFiles open(Path directory) {
+    private static StateFiles open(Path directory) {
         return StateDirectory.open(directory)
                 .notingIn(directory, POOL.hosts().get(0).id());
     }
