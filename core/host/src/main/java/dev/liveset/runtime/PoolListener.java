@@ -1,7 +1,7 @@
 package dev.liveset.runtime;
 
 import dev.liveset.agent.PoolEvent;
-import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.runs.RunNews;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,12 +17,7 @@ public interface PoolListener {
     /** Called for each event, such as a change of status or the removal of a host. */
     void onEvent(PoolEvent event);
 
-    /**
-     * Called for each notification of type {@link PoolNews}. Unlike {@link PoolEvent}, {@code PoolNews} may gain
-     * subtypes in any release. By default, this method passes the message to {@link #onEvent} as a
-     * {@link PoolEvent.Warning}, so a listener that implements only {@code onEvent} still receives every message.
-     */
-    default void onNews(PoolNews news) {
-        onEvent(new PoolEvent.Warning(news.sentence()));
-    }
+    /** Called on the agent's thread, so that a slow listener can neither delay nor displace a run. Must not block. */
+    @SuppressWarnings("exports")
+    default void onRun(RunNews run) {}
 }

@@ -1,31 +1,20 @@
 package dev.liveset.runtime;
 
 import dev.liveset.agent.PoolEvent;
-import dev.liveset.recovery.PoolNews;
-import dev.liveset.recovery.runs.RunListener;
 import dev.liveset.recovery.runs.RunNews;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Calls several listeners in turn. One that throws does not keep the event from the others. */
-record PoolListeners(List<PoolListener> all) implements PoolListener, RunListener {
+record PoolListeners(List<PoolListener> all) implements PoolListener {
     @Override
     public void onEvent(PoolEvent event) {
         callFrom(0, listener -> listener.onEvent(event));
     }
 
     @Override
-    public void onNews(PoolNews news) {
-        callFrom(0, listener -> listener.onNews(news));
-    }
-
-    @Override
     public void onRun(RunNews news) {
-        for (PoolListener listener : all) {
-            if (listener instanceof RunListener journal) {
-                journal.onRun(news);
-            }
-        }
+        all.forEach(listener -> listener.onRun(news));
     }
 
     private void callFrom(int first, Consumer<PoolListener> call) {

@@ -40,6 +40,7 @@ import dev.liveset.recovery.Probe;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
+import dev.liveset.recovery.runs.RunNews;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.CallDeadlines;
 import dev.liveset.runtime.calls.EmbedderCalls;
@@ -195,8 +196,8 @@ class AgentDutyTest {
                         new VerdictRecorder(pool, 0, verdictStore),
                         new LastWordsReader(pool, 0, verdictStore, statefile),
                         futures,
-                        new ListenerThread(event -> {}, news -> {}, 1_000, log, machine.threads("lab1", 1, 1)),
-                        run -> {}),
+                        new ListenerThread(event -> {}, 1_000, log, machine.threads("lab1", 1, 1)),
+                        event -> {}),
                 futures,
                 orders);
         duty = new AgentDuty(
@@ -469,6 +470,8 @@ class AgentDutyTest {
                 new Effect.RestartManagement(4),
                 new Effect.PowerOff(1, 5),
                 new Effect.Notify(new PoolEvent.HostJoined(1)),
+                new Effect.ReportRun(
+                        new RunNews(vm().vm(), RunNews.Kind.STARTED, new Permit(0, 1, 0, 7), 1, PoolTable.EMPTY)),
                 new Effect.AnswerCommand(99, CommandResult.OK),
                 new Effect.Report(98, null),
                 new Effect.DisarmWatchdog(),

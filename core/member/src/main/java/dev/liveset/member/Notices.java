@@ -28,7 +28,9 @@ final class Notices {
     static Optional<JournalEntry> of(
             PoolEvent event, PoolConfig pool, PoolStatus status, HostConfig self, long nowMillis) {
         String sentence;
-        if (event instanceof PoolEvent.RestartFailed failed) {
+        if (event instanceof PoolEvent.Warning warning) {
+            return of(warning.news(), status, self, nowMillis);
+        } else if (event instanceof PoolEvent.RestartFailed failed) {
             if (status != null && status.table().find(failed.vm()) == null) {
                 return Optional.empty(); // It is being added and has never run. Its problem will tell why.
             }
@@ -45,7 +47,9 @@ final class Notices {
     }
 
     static Optional<JournalEntry> of(PoolNews news, PoolStatus status, HostConfig self, long nowMillis) {
-        if (news.vm() != null) {
+        if (news instanceof PoolNews.EndedDuringMove) {
+            return Optional.empty(); // The start that follows says so itself.
+        } else if (news.vm() != null) {
             return Optional.of(ofVm(news.vm(), status, news.sentence(), nowMillis));
         }
         boolean isEnd = news instanceof PoolNews.HostFenced

@@ -2,6 +2,7 @@ package dev.liveset.agent;
 
 import dev.liveset.VmId;
 import dev.liveset.fencing.Verdict;
+import dev.liveset.recovery.PoolNews;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
@@ -89,5 +90,14 @@ public sealed interface PoolEvent {
     record WouldHaveFenced(Verdict verdict) implements PoolEvent {}
 
     /** Something needs the operator's attention. The message describes the problem and what to do. */
-    record Warning(String sentence) implements PoolEvent {}
+    record Warning(PoolNews news) implements PoolEvent {
+        /** Creates a warning that is only a message. */
+        public Warning(String sentence) {
+            this(new PoolNews.Message(sentence));
+        }
+
+        public String sentence() {
+            return news.sentence();
+        }
+    }
 }

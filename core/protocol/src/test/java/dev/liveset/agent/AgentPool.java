@@ -20,7 +20,6 @@ import dev.liveset.recovery.RecoverySettings;
 import dev.liveset.recovery.RegionKind;
 import dev.liveset.recovery.RegionStatus;
 import dev.liveset.recovery.TableRecovery;
-import dev.liveset.recovery.runs.RunNews;
 import dev.liveset.statefile.BootRecord;
 import dev.liveset.statefile.GlobalSection;
 import dev.liveset.statefile.SectionStatus;
@@ -240,7 +239,6 @@ final class AgentPool {
     /** The news of this kind that the host told. */
     <T> List<T> news(int host, Class<T> kind) {
         return told(host, Effect.Notify.class).stream()
-                .filter(notify -> !(notify.news() instanceof RunNews)) // The runtime gives these to the journal alone.
                 .map(Effect.Notify::event)
                 .filter(kind::isInstance)
                 .map(kind::cast)

@@ -173,7 +173,8 @@ class FateWatchTest {
         coldStart(2);
         assertFate(Reason.UNARMED, 1);
         assertTrue(pool.told(0, Effect.Notify.class).stream()
-                .noneMatch(told -> told.news() instanceof PoolNews.FoundDead));
+                .noneMatch(told -> told.event() instanceof PoolEvent.Warning warning
+                        && warning.news() instanceof PoolNews.FoundDead));
     }
 
     @Test

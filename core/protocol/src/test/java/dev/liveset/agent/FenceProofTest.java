@@ -32,7 +32,7 @@ class FenceProofTest {
 
     private long count(Class<? extends PoolNews> kind) {
         return pool.told(0, Effect.Notify.class).stream()
-                .filter(told -> kind.isInstance(told.news()))
+                .filter(told -> told.event() instanceof PoolEvent.Warning warning && kind.isInstance(warning.news()))
                 .count();
     }
 

@@ -5,8 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A notification about a host, a VM or the pool. Later versions may add new kinds, so handle the ones you know and show
- * the {@link #sentence} of any other. The sealed type {@code PoolEvent}, in contrast, never gets new kinds.
+ * A notification about a host, a VM or the pool. Listeners get it as a {@code PoolEvent.Warning}.
  */
 @NullMarked
 public interface PoolNews {
@@ -17,6 +16,9 @@ public interface PoolNews {
     default @Nullable VmId vm() {
         return null;
     }
+
+    /** A notification that is only shown, and so needs no type of its own. */
+    record Message(String sentence) implements PoolNews {}
 
     /**
      * A host announced in its last heartbeats that it is fencing itself.

@@ -463,10 +463,11 @@ final class RecoveryFixture implements RecoveryActions {
 
     @Override
     public void tell(PoolNews told) {
-        if (!(told instanceof RunNews)) {
-            news.add(told);
-        }
+        news.add(told);
     }
+
+    @Override
+    public void report(RunNews run) {}
 
     @Override
     public void warn(String sentence) {

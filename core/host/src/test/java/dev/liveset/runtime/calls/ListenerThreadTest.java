@@ -37,7 +37,7 @@ class ListenerThreadTest {
         CompletableFuture<Void> scheduled = new CompletableFuture<>();
         var threads = DaemonThreads.pool("lab1", 1, 1);
         threads.execute(scheduled::join);
-        try (ListenerThread thread = new ListenerThread(event -> {}, news -> {}, 1_000, warningLog, threads)) {
+        try (ListenerThread thread = new ListenerThread(event -> {}, 1_000, warningLog, threads)) {
             thread.check(0);
             thread.tell(new PoolEvent.HostJoined(1));
             thread.check(5_000);
@@ -59,7 +59,7 @@ class ListenerThreadTest {
             throw new IllegalStateException("a bug of the embedder");
         };
         try (ListenerThread thread =
-                new ListenerThread(listener::onEvent, listener::onNews, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
+                new ListenerThread(listener::onEvent, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
             thread.tell(new PoolEvent.HostJoined(1));
             thread.tell(new PoolEvent.HostJoined(2));
             thread.tell(new PoolEvent.HostJoined(3));
@@ -83,7 +83,7 @@ class ListenerThreadTest {
             heard.add(host(event));
         };
         try (ListenerThread thread =
-                new ListenerThread(listener::onEvent, listener::onNews, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
+                new ListenerThread(listener::onEvent, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
             thread.tell(new PoolEvent.HostJoined(-1));
             assertTrue(reached.await(10, TimeUnit.SECONDS));
             for (int event = 0; event < 1100; event++) {
@@ -111,7 +111,7 @@ class ListenerThreadTest {
             all.add(event);
         };
         try (ListenerThread thread =
-                new ListenerThread(listener::onEvent, listener::onNews, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
+                new ListenerThread(listener::onEvent, 1_000, log, DaemonThreads.pool("lab1", 1, 1))) {
             thread.tell(new PoolEvent.HostJoined(1));
             thread.tell(new PoolEvent.HostJoined(2));
             for (int vm = 0; vm < 2_000; vm++) {

@@ -12,6 +12,7 @@ import dev.liveset.agent.Effect;
 import dev.liveset.agent.Event;
 import dev.liveset.agent.FateLink;
 import dev.liveset.agent.HealthSettings;
+import dev.liveset.agent.PoolEvent;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.recovery.PoolNews;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class HealthCheckTest {
 
     private List<PoolNews.ManagementIll> told() {
         return effects.stream()
-                .map(effect -> ((Effect.Notify) effect).news())
+                .map(effect -> ((PoolEvent.Warning) ((Effect.Notify) effect).event()).news())
                 .map(PoolNews.ManagementIll.class::cast)
                 .toList();
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.agent.AgentConfig;
 import dev.liveset.agent.Effect;
 import dev.liveset.agent.FateLink;
+import dev.liveset.agent.PoolEvent;
 import dev.liveset.quorum.QuorumFixture;
 import dev.liveset.recovery.PoolNews;
 import java.util.ArrayList;
@@ -32,7 +33,9 @@ class OutageReporterTest {
         fixture.pass(550);
         List<Effect> effects = new ArrayList<>();
         outages.tell(fixture.now * MILLI, effects);
-        return effects.stream().map(effect -> ((Effect.Notify) effect).news()).toList();
+        return effects.stream()
+                .map(effect -> ((PoolEvent.Warning) ((Effect.Notify) effect).event()).news())
+                .toList();
     }
 
     private void tells(int host, String cause) {
@@ -76,7 +79,8 @@ class OutageReporterTest {
         List<Effect> effects = new ArrayList<>();
         own.tell((three.now + 501) * MILLI, effects);
         assertEquals(1, effects.size());
-        PoolNews.LimitNear near = (PoolNews.LimitNear) ((Effect.Notify) effects.get(0)).news();
+        PoolNews.LimitNear near =
+                (PoolNews.LimitNear) ((PoolEvent.Warning) ((Effect.Notify) effects.get(0)).event()).news();
         assertEquals(0, near.host());
         assertTrue(near.sentence().startsWith("Packets of 2 hosts"), near.sentence());
     }

@@ -2,18 +2,16 @@ package dev.liveset.recovery.runs;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolNews;
 import dev.liveset.recovery.PoolTable;
 
 /**
- * Something that this host has done with a VM, or has seen it do. The runtime gives it to a {@link RunListener} instead
- * of the log and the application's listeners.
+ * Something that this host has done with a VM, or has seen it do. Only the journal gets it.
  *
  * @param permit that of this host's claim; for {@link Kind#SENT}, the destination's
  * @param boot identifies the boot of this host
  * @param table the table that this host followed then, which has the VM
  */
-public record RunNews(VmId vm, Kind kind, Permit permit, long boot, PoolTable table) implements PoolNews {
+public record RunNews(VmId vm, Kind kind, Permit permit, long boot, PoolTable table) {
     public enum Kind {
         /** This host has started the VM, and it had not run under this claim before. */
         STARTED,
@@ -33,10 +31,5 @@ public record RunNews(VmId vm, Kind kind, Permit permit, long boot, PoolTable ta
         SHUT_DOWN,
         /** The VM has ended here without an order, or was stopped because it no longer worked. */
         ENDED
-    }
-
-    @Override
-    public String sentence() {
-        return "VM " + vm + ": " + kind;
     }
 }
