@@ -15,6 +15,7 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.fate.FateAnswers;
+import dev.liveset.runtime.fate.MasterAnswers;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.support.EventQueue;
 import java.time.Duration;
@@ -59,6 +60,7 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     private final HostRequests requests;
     private final HostDisks disks;
     private final FateAnswers fates;
+    private final MasterAnswers master;
     private final boolean resumes;
     private boolean started;
     /** Null until the host has started. */
@@ -75,6 +77,7 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
         disks = new HostDisks(spec.ports(), machine, resumes);
         figures = new Metrics(spec.pool().hostCount());
         fates = new FateAnswers(spec.pool(), spec.clock(), futures::over);
+        master = new MasterAnswers(spec.clock(), futures::over);
         requests = new HostRequests(queue, futures, spec.clock(), this::running);
     }
 
@@ -106,7 +109,7 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
         }
         started = true;
         try {
-            assembly = new Assembly(spec, machine, self, queue, futures, figures, requests, disks, fates);
+            assembly = new Assembly(spec, machine, self, queue, futures, figures, requests, disks, fates, master);
         } catch (LivesetException e) {
             futures.end(new HostEnd.Stopped(e.code(), e.getMessage()));
             closePorts();
@@ -195,6 +198,11 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     /** Returns the fate of one incarnation of a host. Never blocks. */
     public Fate fate(UUID host, long incarnation) {
         return fates.of(Objects.requireNonNull(host, "host"), incarnation);
+    }
+
+    /** Returns the {@link dev.liveset.agent.FateLink#mastership} that is in effect now. Never blocks. */
+    public long mastership() {
+        return master.current();
     }
 
     /** Whether the pool has recorded that a watchdog ended this incarnation of the host with that index. */

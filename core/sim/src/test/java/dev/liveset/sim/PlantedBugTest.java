@@ -287,6 +287,27 @@ class PlantedBugTest {
                                 "25 restart-agent h3 for 0.1",
                                 "35 rot-region h1",
                                 "35 restart-agent h3 for 0.1")),
+                Arguments.of(
+                        PlantedBug.MASTERSHIP_NEVER_EXPIRES,
+                        1,
+                        1,
+                        "MastersInTurn",
+                        List.of(
+                                "8 yield-master h2",
+                                "8 yield-master h3",
+                                "15 disable-ha",
+                                "19 ask-for-master h2",
+                                "20 freeze h1 for 30")),
+                Arguments.of(
+                        PlantedBug.OLD_EPOCH_TOLD,
+                        1,
+                        1,
+                        "MastersInTurn",
+                        List.of(
+                                "8 yield-master h2",
+                                "8 yield-master h3",
+                                "15 yield-master h1",
+                                "20 ask-for-master h1")),
                 Arguments.of(PlantedBug.OLD_MANIFEST_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST),
                 Arguments.of(PlantedBug.LATE_WRITE_BELIEVED, 1, 14, "AssignedUnclaimed", LATE_MANIFEST));
     }

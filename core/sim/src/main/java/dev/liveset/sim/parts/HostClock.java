@@ -91,6 +91,11 @@ public final class HostClock {
         }
     }
 
+    /** Returns whether this clock has stopped at any time since the machine booted. */
+    public boolean hasStoodStill() {
+        return stoodAt != RUNS || stoodStillNanos > 0;
+    }
+
     public boolean isSuspended() {
         return queue.now() < suspendedUntil;
     }

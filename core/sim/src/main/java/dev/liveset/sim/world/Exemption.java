@@ -34,7 +34,10 @@ public enum Exemption {
      * writer is down or has lost its own copy. A member that remembers the table must warn.
      */
     COMMANDS_UNDONE_WITH_A_WARNING,
-    /** If the clock of a master without a watchdog stood still, one command that it has acknowledged may be lost. */
+    /**
+     * If the clock of a master without a watchdog stood still, it may say that it is master for too long, and one command
+     * that it has acknowledged may be lost.
+     */
     UNARMED_MASTER_STOOD_STILL,
     /** A host without a watchdog may write as master until it learns of its successor. */
     UNARMED_SECOND_MASTER,

@@ -1,2 +1,5 @@
-/** One replacement for each of Liveset's five named modules. {@code ModulesTest} runs them in the test kit. */
+/**
+ * One replacement for each of Liveset's five named modules, which {@code ModulesTest} runs in the test kit.
+ * {@code SingletonService} connects all five.
+ */
 package org.example.stack.modules;
