@@ -98,7 +98,8 @@ final class Guest {
         command.addAll(List.of(more));
         Process qemu;
         try {
-            command.addAll(Files.readAllLines(definitions.resolve(id + ".args")));
+            Files.readAllLines(definitions.resolve(id + ".args"))
+                    .forEach(line -> command.add(line.replace("\uFEFF", "")));
             Files.deleteIfExists(file("qmp"));
             qemu = new ProcessBuilder(command)
                     .redirectErrorStream(true)

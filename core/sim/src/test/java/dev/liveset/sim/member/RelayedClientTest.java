@@ -233,6 +233,7 @@ class RelayedClientTest {
         CommandResult result = await(client.operations().start(vm).done());
         assertEquals(CommandResult.Status.UNKNOWN, result.status());
         assertTrue(result.sentence().contains("Connection reset"), result.sentence());
+        assertEquals("Connection reset", result.cause().orElseThrow().getMessage());
     }
 
     @Test

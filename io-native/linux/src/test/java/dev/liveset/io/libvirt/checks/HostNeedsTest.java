@@ -9,6 +9,7 @@ import dev.liveset.io.libvirt.files.LibvirtPaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -142,7 +143,10 @@ class HostNeedsTest {
         Path settings = Files.createDirectories(root.resolve("etc/libvirt"));
         Files.createFile(settings.resolve("liveset-tpm-migrates"));
         assertTrue(TpmEmulator.danger(paths, List.of("cifs"), 11_003_000).isPresent());
-        Files.writeString(settings.resolve("qemu.conf"), "shared_filesystems = [ \"/var/lib/libvirt/swtpm\" ]\n");
+        Files.writeString(
+                settings.resolve("qemu.conf"),
+                "# Geändert\r\nshared_filesystems = [ \"/var/lib/libvirt/swtpm\" ]\r\n",
+                StandardCharsets.ISO_8859_1);
         assertEquals(Optional.empty(), TpmEmulator.danger(paths, List.of("cifs"), 11_003_000));
     }
 }
