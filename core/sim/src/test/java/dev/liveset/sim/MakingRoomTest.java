@@ -83,6 +83,19 @@ class MakingRoomTest extends PoolFixture {
         assertTrue(moves.get(0).endsWith("to make room for a VM that is down."), moves::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lose-host h3", "cut-network h3"})
+    void shouldMakeRoomAtOnceIfTheMasterSurvives(String fault) {
+        hosts(3, 64);
+        start("big", 32, "h3");
+        List.of("h1", "h2").forEach(host -> List.of(20, 16).forEach(gib -> start(host + "-" + gib, gib, host)));
+        done(operations().setPool("rebalance", "auto"));
+        pass(5);
+        pool.play(fault);
+        pass(45);
+        assertEquals(2, pool.bootsOf(vms.get("big")));
+    }
+
     @Test
     void shouldSayWhyItMakesNoRoom() {
         fragment(3, "stays-put=yes");
