@@ -29,7 +29,7 @@ class RefusalTest {
         assertEquals(Reason.OTHER, Refusal.reasonIn("Nothing of the kind."));
     }
 
-    /** Hosts and clients of earlier releases find the reason by these words. */
+    /** Hosts and clients of 0.7.0 find the reason by these words. */
     @ParameterizedTest
     @CsvFileSource(
             resources = {"refusals-0.4.0.txt", "refusals-0.5.0.txt", "refusals-0.6.0.txt", "refusals-0.7.0.txt"},

@@ -72,17 +72,6 @@ final class Channel {
         }
     }
 
-    /** A machine can keep its id in another pool, so the check holds only while each probe soon finds it as before. */
-    private record Checked(Line hello, long nanos) {
-        private static final long HOLDS_NANOS = 10_000_000_000L;
-
-        boolean holdsFor(Line next) {
-            return hello.text("id").equals(next.text("id"))
-                    && hello.flag("out") == next.flag("out")
-                    && System.nanoTime() - nanos < HOLDS_NANOS;
-        }
-    }
-
     private final String name;
 
     /** The client's pool, which the first reply of any of its hosts may settle. */
@@ -103,10 +92,6 @@ final class Channel {
     private final Set<FutureTask<?>> underWay = ConcurrentHashMap.newKeySet();
     private volatile ConnectionState state = ConnectionState.UNTRIED;
     private volatile boolean isInPool;
-    private volatile boolean isOlder;
-
-    /** What the last probe has found of an older host whose view has been checked. Null once a request has failed. */
-    private volatile Checked checked;
 
     /** The other pool that was last warned of. */
     private volatile PoolIdentity warnedOf = PoolIdentity.UNKNOWN;
@@ -188,9 +173,11 @@ final class Channel {
             throws IOException {
         try {
             List<Line> lines = Replies.parse(exchange(pool.get().addTo(request), deadlineNanos));
+            if (!PoolIdentity.ends(lines)) {
+                throw new IOException("it runs a release before 0.7.0; upgrade every host to 0.7.0 first");
+            }
             requireOurPool(lines, settlesPool.test(lines));
-            isOlder = !PoolIdentity.ends(lines);
-            return reader.apply(PoolIdentity.ends(lines) ? lines.subList(0, lines.size() - 1) : lines);
+            return reader.apply(lines.subList(0, lines.size() - 1));
         } catch (IOException e) {
             throw failed(e);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -198,11 +185,8 @@ final class Channel {
         }
     }
 
-    /** Another process may answer the next request. */
     private IOException failed(IOException e) {
         state = ConnectionState.UNREACHABLE;
-        isOlder = false;
-        checked = null;
         return e;
     }
 
@@ -254,38 +238,13 @@ final class Channel {
 
     private boolean probe(long deadlineNanos, Predicate<Line> settlesPool) throws IOException {
         Line hello = ask(PROBE, lines -> lines.get(0), lines -> settlesPool.test(lines.get(0)), deadlineNanos);
-        if (isOlder) {
-            Checked last = checked;
-            if (last == null || !last.holdsFor(hello)) {
-                checkNameInView(settlesPool.test(hello), deadlineNanos);
-                isOlder = true;
-            }
-            checked = new Checked(hello, System.nanoTime());
-        }
         isInPool = !hello.flag("out");
         return isInPool;
-    }
-
-    /** An older host names its pool only in a view. One whose view is slow or too large must still serve. */
-    private void checkNameInView(boolean settlesPool, long deadlineNanos) throws IOException {
-        try {
-            var unused = ask(Requests.VIEW, lines -> lines, any -> settlesPool, deadlineNanos);
-        } catch (IOException | LivesetException e) {
-            if (e instanceof OtherPool other) {
-                throw other;
-            }
-            state = ConnectionState.CONNECTED;
-        }
     }
 
     /** Returns what the last {@link #probe} has found. */
     boolean isInPool() {
         return isInPool;
-    }
-
-    /** Returns whether the last reply came from a release before 0.7.0. */
-    boolean isOlder() {
-        return isOlder;
     }
 
     static boolean isOtherPool(Throwable failure) {

@@ -1,6 +1,5 @@
 package dev.liveset.member;
 
-import dev.liveset.LivesetException;
 import dev.liveset.member.control.Line;
 import dev.liveset.member.journal.JournalLog.Positioned;
 import java.io.IOException;
@@ -10,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads the lists of one host's journal page by page. A host before release 0.7.0 sends each in one reply. */
+/** Reads the lists of one host's journal page by page. */
 final class JournalPages {
     private record Page<T>(List<T> content, Optional<String> next) {}
 
@@ -39,20 +38,6 @@ final class JournalPages {
 
     /** @param limit for each reply */
     static List<Positioned> after(Channel host, long position, boolean waits, Duration limit) throws IOException {
-        try {
-            if (!host.isOlder()) {
-                return pagesAfter(host, position, waits, limit);
-            }
-        } catch (LivesetException e) {
-            if (e.code() != LivesetException.Code.INVALID_CONFIG) {
-                throw e;
-            }
-        }
-        return host.ask(Requests.journal(position, waits), JournalText::entries, Channel.deadline(limit));
-    }
-
-    private static List<Positioned> pagesAfter(Channel host, long position, boolean waits, Duration limit)
-            throws IOException {
         List<Positioned> all = new ArrayList<>();
         boolean hasGap = false;
         for (boolean hasMore = true; hasMore; ) {

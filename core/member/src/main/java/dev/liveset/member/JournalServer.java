@@ -45,18 +45,10 @@ final class JournalServer {
             case "journal after" ->
                 after(request.number("position", 0), request.flag("wait"))
                         .thenApply(events -> page(events, last -> Long.toString(last.position())));
-            case "journal history" -> {
-                List<Positioned> events =
-                        source.entries(request.has("about") ? request.id("about") : null, types(request));
-                yield completedFuture(request.has("from") ? pageFrom(request, events) : JournalText.of(events));
-            }
-            case "journal problems" ->
-                completedFuture(
-                        request.has("from")
-                                ? pageFrom(request, source.raisedProblems())
-                                : source.openProblems().stream()
-                                        .map(problem -> ValueText.of("problem", problem))
-                                        .toList());
+            case "journal history" ->
+                completedFuture(pageFrom(
+                        request, source.entries(request.has("about") ? request.id("about") : null, types(request))));
+            case "journal problems" -> completedFuture(pageFrom(request, source.raisedProblems()));
             case "journal verdicts" -> completedFuture(ValueText.ofVerdicts(source.verdicts(request.id("host"))));
             default -> throw Requests.unknownRequest();
         };
@@ -74,7 +66,7 @@ final class JournalServer {
     }
 
     /** Returns all events after the position. */
-    CompletableFuture<List<Positioned>> after(long position, boolean isWaiting) {
+    private CompletableFuture<List<Positioned>> after(long position, boolean isWaiting) {
         JournalSource all = source();
         JournalSource.checked(position);
         // A gap that does not advance the position comes with the next event, or a listener would get it without end.

@@ -108,7 +108,7 @@ final class OpenResults {
                 return;
             }
         } catch (LivesetException e) {
-            due.addAll(open.keySet()); // A host of release 0.4.0 must be asked for each result.
+            due.addAll(open.keySet()); // Each result then gets its own answer or refusal.
         }
         // A host with too many waiting requests answers at once.
         LockSupport.parkNanos(begunNanos + PAUSE_NANOS - System.nanoTime());

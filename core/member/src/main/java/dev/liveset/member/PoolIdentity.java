@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Tells one pool from another (FORMATS.md, "Client requests"). Each part is empty while it is unknown: a host may not have
- * found its pool yet, a client may know only the name, and a host before release 0.7.0 names no generation.
+ * found its pool yet, and a client may know only the name.
  */
 record PoolIdentity(String name, String generation) {
     static final PoolIdentity UNKNOWN = new PoolIdentity("", "");
@@ -22,7 +22,7 @@ record PoolIdentity(String name, String generation) {
         return pool == null ? UNKNOWN : new PoolIdentity(pool.name(), JournalCursor.generationOf(pool));
     }
 
-    /** Whether a call says which pool it is for. Its client also knows the record that names the host's. */
+    /** Whether a call says which pool it is for, as every client since release 0.7.0 does. */
     static boolean isIn(Line call) {
         return call.has(GENERATION);
     }
@@ -35,19 +35,14 @@ record PoolIdentity(String name, String generation) {
         return !reply.isEmpty() && reply.get(reply.size() - 1).kind().equals(RECORD);
     }
 
-    /** Returns the pool that a reply names. An older host names it only in a view. */
+    /** Returns the pool that is named by the record with which a reply {@link #ends}. */
     static PoolIdentity inReply(List<Line> reply) {
-        if (ends(reply)) {
-            return in(reply.get(reply.size() - 1));
-        }
-        return reply.isEmpty() || !reply.get(0).kind().equals("pool")
-                ? UNKNOWN
-                : new PoolIdentity(reply.get(0).text("name"), "");
+        return in(reply.get(reply.size() - 1));
     }
 
     /** Whether the host has left the call undone, because it was for another pool. */
     static boolean isRefusal(List<Line> reply) {
-        return ends(reply) && reply.get(reply.size() - 1).flag(REFUSED);
+        return reply.get(reply.size() - 1).flag(REFUSED);
     }
 
     /** Returns the request as one for this pool. Only a call has fields. */

@@ -83,10 +83,9 @@ class OnePoolTest {
         return request -> member.answer(request).get();
     }
 
-    /** Stands for a release before 0.7.0, which neither checks nor names the pool. */
+    /** Stands for a release before 0.7.0, which does not name its pool. */
     private static PoolClient.Transport toOlder(Member member) {
-        return request ->
-                member.answer(request.replaceFirst("\tpool-name=.*", "")).get().replaceFirst("(?m)^identity\t.*\n", "");
+        return request -> member.answer(request).get().replaceFirst("(?m)^identity\t.*\n", "");
     }
 
     private static CommandResult add(Pool pool, UUID vm) {
@@ -205,13 +204,11 @@ class OnePoolTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldSkipARetiredMachineWhileItsOwnHostIsAway(boolean areOlder) {
-        PoolClient.Transport sound = areOlder ? toOlder(office) : to(office);
+    @Test
+    void shouldSkipARetiredMachineWhileItsOwnHostIsAway() {
+        PoolClient.Transport sound = to(office);
         AtomicReference<PoolClient.Transport> kept = new AtomicReference<>(sound);
-        try (PoolClient pool = PoolClient.overAny(
-                List.of(request -> kept.get().exchange(request), areOlder ? toOlder(lab) : to(lab)))) {
+        try (PoolClient pool = PoolClient.overAny(List.of(request -> kept.get().exchange(request), to(lab)))) {
             assertEquals(office.id(), pool.id());
 
             kept.set(AWAY);
@@ -224,35 +221,10 @@ class OnePoolTest {
         }
     }
 
-    /** A stack gives a machine the same id in every pool. */
     @Test
-    void shouldCheckAnOlderHostAgainThatHasBeenOutOfThePool() {
-        AtomicReference<PoolClient.Transport> retired = new AtomicReference<>(toOlder(office));
-        AtomicReference<PoolClient.Transport> kept = new AtomicReference<>(to(office));
-        UUID vm = UUID.randomUUID();
-        try (PoolClient pool = PoolClient.overAny(List.of(
-                request -> retired.get().exchange(request),
-                request -> kept.get().exchange(request)))) {
-            assertEquals(office.id(), pool.id());
-            retired.set(request ->
-                    toOlder(office).exchange(request).replaceFirst("(?m)^host\tid=[^\t\n]*$", "$0\tout=true"));
-            assertEquals(office.id(), pool.id());
-
-            retired.set(request -> toOlder(lab)
-                    .exchange(request)
-                    .replace(lab.id().toString(), office.id().toString()));
-            kept.set(AWAY);
-
-            assertEquals(CommandResult.Status.REFUSED, add(pool, vm).status());
-            assertTrue(lab.view().join().vm(vm).isEmpty());
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldFindTheNamedPoolInAnOutdatedList(boolean isOlder) {
+    void shouldFindTheNamedPoolInAnOutdatedList() {
         Map<String, PoolClient.Transport> hosts = new LinkedHashMap<>();
-        hosts.put("retired", isOlder ? toOlder(lab) : to(lab));
+        hosts.put("retired", to(lab));
         hosts.put("kept", to(office));
         try (PoolClient pool =
                 PoolClient.builder().pool("office").hosts(() -> hosts).build()) {
@@ -282,17 +254,25 @@ class OnePoolTest {
     }
 
     @Test
-    void shouldTakeTheCursorFromTheOneHostThatHasIt() {
+    void shouldSkipAHostThatIsTooOldAndSayWhy() {
         Map<String, PoolClient.Transport> hosts = new LinkedHashMap<>(Map.of("older", toOlder(office)));
+        UUID vm = UUID.randomUUID();
         try (PoolClient pool = PoolClient.builder().hosts(() -> hosts).build()) {
-            String lack =
-                    assertThrows(LivesetException.class, pool.journal()::cursor).getMessage();
-            assertTrue(lack.contains("0.7.0"), lack);
-            assertEquals(ConnectionState.CONNECTED, pool.connectionState());
+            CommandResult refused = add(pool, vm);
+            assertEquals(CommandResult.Status.REFUSED, refused.status());
+            assertTrue(refused.sentence().contains("upgrade every host to 0.7.0"), refused::sentence);
+            assertTrue(office.view().join().vm(vm).isEmpty());
 
             hosts.put("upgraded", to(office));
-            assertFalse(pool.journal().cursor().isEmpty());
+            add(pool, vm).orThrow();
         }
+    }
+
+    @Test
+    void shouldTellAClientThatItIsTooOld() {
+        String reply = office.answer("call\thost id").join();
+
+        assertTrue(reply.startsWith("2\n") && reply.contains("Upgrade it to 0.7.0"), reply);
     }
 
     @Test

@@ -2,13 +2,10 @@ package dev.liveset.examples.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.LivesetException;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
-import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolClient;
@@ -193,7 +190,7 @@ class ReleasedClientIT {
     }
 
     @Test
-    void shouldWatchAReleasedHostOfTheNamedPoolAndSayWhatItLacks() throws Exception {
+    void shouldWatchAReleasedHostOfTheNamedPool() throws Exception {
         Map<String, PoolClient.Transport> transports = new LinkedHashMap<>();
         transports.put("retired", host("lab", true)::apply);
         transports.put("kept", host("office", true)::apply);
@@ -210,13 +207,6 @@ class ReleasedClientIT {
                     pool.operations().add(vm, "db", 64, Map.of()).get());
             while (views.take().vm(vm).isEmpty()) {
                 assertTrue(watch.latest().isPresent());
-            }
-
-            if (released.findResource(ViewWatch.class.getName().replace('.', '/') + ".class") == null) {
-                Journal journal = pool.journal();
-                String lack =
-                        assertThrows(LivesetException.class, journal::cursor).getMessage();
-                assertTrue(lack.contains("needs release 0.7.0"), lack);
             }
         }
     }

@@ -46,7 +46,7 @@ public final class Replies {
             // A daemon that knows no clients answers in plain words.
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
-                    "The host does not take this request. It may run a release before 0.4.0. " + texts.get(1));
+                    "The host does not take this request. It may run a release before 0.7.0. " + texts.get(1));
         } else if (!isWhole || !code.matches("[012]")) {
             throw new IOException("the reply is incomplete");
         }
