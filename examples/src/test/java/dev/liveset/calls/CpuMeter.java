@@ -1,0 +1,45 @@
+package dev.liveset.calls;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Adds up the CPU time of this JVM's Java threads. That leaves out the compilers and the collector. */
+final class CpuMeter {
+    interface Work {
+        Object run() throws Exception;
+    }
+
+    /** @param outcome what the work has returned or thrown */
+    record Cost(double cpuMillis, double wallMillis, Object outcome) {}
+
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    private CpuMeter() {}
+
+    /** The work's threads must outlive it, because the JVM forgets the time of one that has ended. */
+    static Cost measure(Work work) {
+        Map<Long, Long> before = nanosByThread();
+        long begunNanos = System.nanoTime();
+        Object outcome;
+        try {
+            outcome = work.run();
+        } catch (Exception e) {
+            outcome = e;
+        }
+        long wallNanos = System.nanoTime() - begunNanos;
+        long cpuNanos = nanosByThread().entrySet().stream()
+                .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
+                .sum();
+        return new Cost(cpuNanos / 1e6, wallNanos / 1e6, outcome);
+    }
+
+    private static Map<Long, Long> nanosByThread() {
+        Map<Long, Long> nanos = new HashMap<>();
+        for (long thread : THREADS.getAllThreadIds()) {
+            nanos.put(thread, THREADS.getThreadCpuTime(thread));
+        }
+        return nanos;
+    }
+}
