@@ -144,11 +144,11 @@ final class MeasuredPool {
         return result;
     }
 
-    /** Answers a command as the command line does, which renders the reports itself. */
+    /** Answers a command as the command line does, which renders long reports itself. */
     Reply command(String line) {
         List<String> words = List.of(line.split(" ", -1));
         Request request = Request.of(words);
-        return Reports.has(request.verb())
+        return Reports.has(request.verb()) && !Reports.isShort(request.verb(), request)
                 ? Reports.of(request.verb(), request, client, client.view().join())
                 : ControlClient.ask(socketDirectory, words);
     }

@@ -98,10 +98,14 @@ public final class RunningHost {
 
     /** Renders here, so that it works with any member. Returns empty if the host should answer in its own words. */
     private Optional<Reply> report(Verb verb, Request request) {
+        // The view of a large pool takes megabytes. But the daemon does not know a caller's own time zone.
+        if (Reports.isShort(verb, request) && System.getenv("TZ") == null && isDaemon()) {
+            return Optional.empty();
+        }
         try (PoolClient pool = PoolClient.connect(directory())) {
             PoolView view = pool.view().exceptionally(olderOrAway -> null).join();
             // The daemon knows why it is offline, and waits while its agent is replaced.
-            if (view == null || view.isStale() && reply("host", "process").code() == 0) {
+            if (view == null || view.isStale() && isDaemon()) {
                 return Optional.empty();
             }
             try {
@@ -110,6 +114,10 @@ public final class RunningHost {
                 return Optional.of(request.refuse(e));
             }
         }
+    }
+
+    private boolean isDaemon() {
+        return reply("host", "process").code() == 0;
     }
 
     /** Sends the request, and reports on standard error what the pool is doing while it takes long. */

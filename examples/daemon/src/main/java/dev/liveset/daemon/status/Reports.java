@@ -23,6 +23,15 @@ public final class Reports {
         return VERBS.contains(verb);
     }
 
+    /** Whether the report is short however many VMs the pool has. */
+    public static boolean isShort(Verb verb, Request request) {
+        return switch (verb) {
+            case STATUS -> !request.json();
+            case WHY -> !request.arguments().isEmpty();
+            default -> verb != Verb.VM_LIST;
+        };
+    }
+
     /** Throws {@link LivesetException} if the request names something that the pool does not have. */
     public static Reply of(Verb verb, Request request, Pool pool, PoolView view) {
         StatusFormatter status = new StatusFormatter(view);
