@@ -32,7 +32,7 @@
             <version>${asm.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- PublicApiTest reads every published module. -->
+        <!-- The tests of the API and the architecture read every published module. -->
         <dependency>
             <groupId>dev.liveset</groupId>
             <artifactId>liveset-micrometer</artifactId>

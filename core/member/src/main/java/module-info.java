@@ -1,5 +1,5 @@
 /** Runs one host of a pool for the life of a process. Start with {@code Member}. */
-@SuppressWarnings("module") // The modules that look inside a member are compiled later.
+@SuppressWarnings("module") // The modules named after "to" are compiled later.
 module dev.liveset.member {
     requires transitive dev.liveset.host;
     requires org.slf4j;
@@ -7,7 +7,7 @@ module dev.liveset.member {
 
     exports dev.liveset.member;
     exports dev.liveset.member.support to
-            dev.liveset.linux,
             dev.liveset.micrometer,
-            dev.liveset.sim;
+            dev.liveset.sim,
+            dev.liveset.linux;
 }

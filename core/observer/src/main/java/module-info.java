@@ -1,5 +1,5 @@
 /** Asks a pool from the outside whether a host is provably fenced. Runs on Java 11, and is usable on its own. */
-@SuppressWarnings("module") // The modules named below are compiled later.
+@SuppressWarnings("module") // The modules named after "to" are compiled later.
 module dev.liveset.observer {
     requires static org.jspecify;
 

@@ -1,5 +1,5 @@
 /** The agent, which joins the pure modules into the state machine of one host. */
-@SuppressWarnings("module") // dev.liveset.host is compiled later.
+@SuppressWarnings("module") // The modules named after "to" are compiled later.
 module dev.liveset.protocol {
     requires transitive dev.liveset.base;
     requires transitive dev.liveset.heartbeat;
@@ -11,6 +11,11 @@ module dev.liveset.protocol {
     requires static org.jspecify;
 
     exports dev.liveset.agent;
+    exports dev.liveset.agent.step to
+            dev.liveset.host,
+            dev.liveset.member,
+            dev.liveset.micrometer,
+            dev.liveset.sim;
 
     // A recording copies the agent's state by reflection, so every package must be open to the recorder.
     opens dev.liveset.agent to
@@ -22,6 +27,8 @@ module dev.liveset.protocol {
     opens dev.liveset.agent.fate to
             dev.liveset.host;
     opens dev.liveset.agent.forwarding to
+            dev.liveset.host;
+    opens dev.liveset.agent.step to
             dev.liveset.host;
     opens dev.liveset.agent.watchdog to
             dev.liveset.host;

@@ -1,5 +1,6 @@
-package dev.liveset.io;
+package dev.liveset.io.machine;
 
+import dev.liveset.io.HardwareWatchdogConfig;
 import java.time.Duration;
 import java.util.List;
 

@@ -4,15 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.member.HostView;
-import dev.liveset.member.Journal;
 import dev.liveset.member.Member;
-import dev.liveset.member.PoolOperations;
-import dev.liveset.member.PoolView;
-import dev.liveset.member.VmView;
 import dev.liveset.runtime.LivesetHost;
 import java.lang.module.ModuleDescriptor;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -33,29 +27,46 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String BASE = "dev.liveset";
 
+    /** Engine package → the exported package that it is behind. The two use each other, and count as one here. */
+    private static final Map<String, String> ENGINES = Map.ofEntries(
+            Map.entry("internal", ""),
+            Map.entry("agent.step", "agent"),
+            Map.entry("codec.formats", "codec"),
+            Map.entry("failover.search", "failover"),
+            Map.entry("fencing.rules", "fencing"),
+            Map.entry("heartbeat.messages", "heartbeat"),
+            Map.entry("io.machine", "io"),
+            Map.entry("quorum.membership", "quorum"),
+            Map.entry("recovery.table", "recovery"),
+            Map.entry("runtime.host", "runtime"),
+            Map.entry("sim.runs", "sim"),
+            Map.entry("statefile.sections", "statefile"));
+
     private static final Set<String> PROTOCOL_AND_CODEC =
             Set.of("", "heartbeat", "statefile", "quorum", "fencing", "failover", "recovery", "agent", "codec");
 
-    /** Internal classes that only format text or write a file, and know nothing about a pool. */
+    /** Internal classes that only format text, use a file or run a program, and know nothing about a pool. */
     private static final Set<String> UTILITIES = Set.of(
-            BASE + ".IoReason",
-            BASE + ".NearestWord",
-            BASE + ".ShellWords",
-            BASE + ".Words",
+            BASE + ".internal.IoReason",
+            BASE + ".internal.NearestWord",
+            BASE + ".internal.ShellWords",
+            BASE + ".internal.Words",
             BASE + ".runtime.files.AtomicFiles",
             BASE + ".runtime.files.PrivateFiles",
+            BASE + ".runtime.files.ProgramRun",
+            BASE + ".text.Utf8File",
             BASE + ".runtime.support.DaemonThreads");
 
-    /** Released classes that cannot move, and so may use the packages below their own. */
+    /** The classes that put a package together, and so may use the packages below their own. */
     private static final Set<String> FACADES = Set.of(
             BASE + ".LivesetException",
-            BASE + ".PoolSteps",
+            BASE + ".internal.PoolSteps",
             BASE + ".recovery.Attribute",
-            BASE + ".recovery.TableRecovery",
-            BASE + ".recovery.VacantSlots",
+            BASE + ".recovery.table.TableRecovery",
+            BASE + ".recovery.table.VacantSlots",
             BASE + ".recovery.VmSpec",
-            BASE + ".agent.HostAgent",
-            BASE + ".agent.Fates");
+            BASE + ".agent.step.HostAgent",
+            BASE + ".agent.step.Fates");
 
     private static final Set<String> AGENT_BASE =
             Set.of("", "heartbeat", "statefile", "quorum", "quorum.roles", "fencing", "recovery", "agent");
@@ -67,20 +78,33 @@ class ArchitectureTest {
     private static final Set<String> LIBVIRT_BASE =
             Set.of("", "recovery", "io", "io.fstab", "io.storage", "runtime.files", "runtime.support");
 
-    /** Released values that cannot move, and that the packages below their own may use. */
-    private static final Set<String> USED_FROM_BELOW =
-            Set.of(BASE + ".codec.PacketStatus", BASE + ".io.libvirt.StartProblem", BASE + ".io.libvirt.Objection");
+    /** Values that the packages below their own may use. */
+    private static final Set<String> USED_FROM_BELOW = Set.of(
+            BASE + ".codec.formats.PacketStatus", BASE + ".io.libvirt.StartProblem", BASE + ".io.libvirt.Objection");
 
     /** What the simulated machines consist of besides their own parts: all of a host. */
     private static final Set<String> A_HOST = and(PROTOCOL_AND_CODEC, "observer", "observer.protocol", "runtime");
 
+    private static final Set<String> MEMBER_BASE = and(
+            A_HOST,
+            "failover.targets",
+            "recovery.drain",
+            "recovery.moves",
+            "recovery.runs",
+            "recovery.settings",
+            "runtime.commands",
+            "runtime.files",
+            "runtime.support",
+            "member.support");
+
     /**
      * Package of ours → the packages of ours that it may know besides itself; {@code ""} is the base package,
-     * and includes {@code answers} and {@code text}.
+     * and includes {@code answers}, {@code spelling} and {@code text}.
      */
     private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
             Map.entry("", Set.of()),
             Map.entry("answers", Set.of("")),
+            Map.entry("spelling", Set.of("")),
             Map.entry("text", Set.of("")),
             Map.entry("observer", Set.of()),
             Map.entry("observer.protocol", Set.of("observer")),
@@ -125,18 +149,7 @@ class ArchitectureTest {
             Map.entry("agent.forwarding", AGENT_BASE),
             Map.entry("agent.watchdog", AGENT_BASE),
             Map.entry("agent.checks", AGENT_BASE),
-            Map.entry(
-                    "replay",
-                    Set.of(
-                            "",
-                            "runtime.files",
-                            "heartbeat",
-                            "statefile",
-                            "failover",
-                            "recovery",
-                            "recovery.moves",
-                            "agent",
-                            "runtime.support")),
+            Map.entry("replay", and(PROTOCOL_AND_CODEC, "recovery.moves", "runtime.files", "runtime.support")),
             Map.entry("codec.bytes", Set.of("", "recovery")),
             Map.entry("codec.section", Set.of("", "statefile", "codec.bytes")),
             Map.entry("codec.region", Set.of("", "statefile", "recovery", "recovery.settings", "codec.bytes")),
@@ -187,24 +200,50 @@ class ArchitectureTest {
             Map.entry("member.support", and(A_HOST, "runtime.files", "runtime.support")),
             Map.entry(
                     "member.supervisor",
-                    and(A_HOST, "runtime.files", "runtime.support", "member.lifecycle", "member.support")),
+                    and(
+                            A_HOST,
+                            "runtime.files",
+                            "runtime.support",
+                            "runtime.commands",
+                            "member.lifecycle",
+                            "member.support")),
             Map.entry("member.journal", and(A_HOST, "runtime.net", "member.support")),
+            Map.entry("member.join", MEMBER_BASE),
+            Map.entry("member.view", and(MEMBER_BASE, "member.supervisor", "member.journal")),
+            Map.entry("member.history", and(MEMBER_BASE, "member.supervisor", "member.journal", "member.view")),
+            Map.entry("member.update", and(MEMBER_BASE, "member.view", "member.history")),
+            Map.entry(
+                    "member.commands",
+                    and(
+                            MEMBER_BASE,
+                            "member.supervisor",
+                            "member.journal",
+                            "member.view",
+                            "member.history",
+                            "member.update")),
+            Map.entry(
+                    "member.client",
+                    and(
+                            MEMBER_BASE,
+                            "member.control",
+                            "member.journal",
+                            "member.view",
+                            "member.history",
+                            "member.update")),
             Map.entry(
                     "member",
                     and(
-                            A_HOST,
-                            "recovery.runs",
-                            "failover.targets",
-                            "recovery.drain",
-                            "recovery.moves",
-                            "recovery.settings",
-                            "runtime.files",
-                            "runtime.support",
+                            MEMBER_BASE,
                             "member.control",
                             "member.lifecycle",
-                            "member.support",
                             "member.supervisor",
-                            "member.journal")),
+                            "member.journal",
+                            "member.join",
+                            "member.view",
+                            "member.history",
+                            "member.update",
+                            "member.commands",
+                            "member.client")),
             Map.entry(
                     "io",
                     Set.of(
@@ -217,8 +256,9 @@ class ArchitectureTest {
                             "runtime.files",
                             "runtime.support",
                             "member",
+                            "member.support",
                             "io.storage")),
-            Map.entry("micrometer", and(A_HOST, "member")),
+            Map.entry("micrometer", and(A_HOST, "member", "member.support")),
             Map.entry("io.fstab", Set.of("", "runtime.files")),
             Map.entry("io.nfs", Set.of("", "runtime.files", "runtime.support")),
             Map.entry("io.storage", Set.of("io.fstab", "io.nfs", "", "statefile", "codec", "runtime.files", "member")),
@@ -240,13 +280,23 @@ class ArchitectureTest {
                             "io.libvirt.home",
                             "io.libvirt.checks")),
             Map.entry("sim.parts", A_HOST),
-            Map.entry("sim.world", and(A_HOST, "recovery.runs", "member", "recovery.settings", "sim.parts")),
+            Map.entry(
+                    "sim.world",
+                    and(A_HOST, "recovery.runs", "member", "member.support", "recovery.settings", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults")),
             Map.entry("sim.stories", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
             Map.entry(
                     "sim.pairs",
-                    and(A_HOST, "member", "sim.checkers", "sim.parts", "sim.world", "sim.faults", "sim.stories")),
+                    and(
+                            A_HOST,
+                            "member",
+                            "member.support",
+                            "sim.checkers",
+                            "sim.parts",
+                            "sim.world",
+                            "sim.faults",
+                            "sim.stories")),
             Map.entry(
                     "sim",
                     and(
@@ -282,12 +332,12 @@ class ArchitectureTest {
     /** The one pure package of a module that is not pure. */
     private static final String PURE_LIFECYCLE = "member.lifecycle";
 
-    /** Released types that cannot move. They are all that the packages below {@code member} may use of it. */
-    private static final Set<String> MEMBER_VOCABULARY = Set.of(
-            BASE + ".member.MemberState",
-            BASE + ".member.MemberWorld",
-            BASE + ".member.MemberHooks",
-            BASE + ".member.JournalEvent");
+    /** The packages below {@code member} implement its API and return its values, but only these use a member itself. */
+    private static final Set<String> USERS_OF_MEMBER = Set.of(
+            BASE + ".member.join.JoinService",
+            BASE + ".member.support.MemberAccess",
+            BASE + ".member.update.UpdateCalls",
+            BASE + ".member.update.UpdateRun");
 
     /** What a pure package may use although a wider entry below is forbidden: values and exceptions, no I/O. */
     private static final List<String> PURE_EXCEPTIONS = List.of(
@@ -404,7 +454,7 @@ class ArchitectureTest {
             for (String used : references.classes()) {
                 if (used.startsWith(BASE + ".")
                         && !packageOf(used).equals(packageOf(name))
-                        && !allowed.contains(packageOf(used).matches("answers|text") ? "" : packageOf(used))
+                        && !allowed.contains(packageOf(used).matches("answers|spelling|text") ? "" : packageOf(used))
                         && !isExcepted(used, name)) {
                     violations.add(name + " knows " + used);
                 }
@@ -507,8 +557,8 @@ class ArchitectureTest {
     @Test
     void shouldDecideAboutForwardedCommandsOnlyInTheStep() throws Exception {
         assertEquals(
-                Set.of("runtime.EffectRunner", "runtime.commands.CommandChannel"),
-                impureUsersOf("dev.liveset.recovery.CommandPacket", "dev.liveset.codec.OrderMessage"));
+                Set.of("runtime.host.EffectRunner", "runtime.commands.CommandChannel"),
+                impureUsersOf("dev.liveset.recovery.table.CommandPacket", "dev.liveset.codec.formats.OrderMessage"));
     }
 
     /** The runtime only executes the actions of a change, and carries the messages about a new disk. */
@@ -517,28 +567,19 @@ class ArchitectureTest {
         assertEquals(
                 Set.of(),
                 impureUsersOf(
-                        "dev.liveset.quorum.EditionVote",
-                        "dev.liveset.agent.SlotHandover",
-                        "dev.liveset.heartbeat.DiskMessage$Kind"));
+                        "dev.liveset.quorum.membership.EditionVote",
+                        "dev.liveset.agent.step.SlotHandover",
+                        "dev.liveset.heartbeat.messages.DiskMessage$Kind"));
     }
 
     /** The daemon is built after this module, so its sources are read. */
     @Test
     void shouldGiveTheDaemonsStatusPageAlertsAndCommandsOnlyTheDocumentedApi() throws Exception {
-        Set<String> api = Files.readAllLines(Path.of("src/test/resources/dev/liveset/public-types.txt")).stream()
-                .filter(line -> line.startsWith("api "))
-                .map(line -> line.substring("api".length()).strip().replace('$', '.'))
-                .collect(Collectors.toSet());
+        Set<String> api =
+                ExportedTypes.ALL.stream().map(Class::getCanonicalName).collect(Collectors.toSet());
         api.remove(LivesetHost.class.getName()); // They ask the member, never its agent.
         api.addAll(UTILITIES);
-        String hidden = Stream.of(
-                        Member.class, PoolView.class, HostView.class, VmView.class, PoolOperations.class, Journal.class)
-                .flatMap(type -> Stream.of(type.getMethods()))
-                .filter(method -> method.isAnnotationPresent(Internal.class))
-                .map(Method::getName)
-                .collect(Collectors.joining("|"));
-        Pattern use = Pattern.compile(
-                "dev\\.liveset\\.(?!daemon\\.)[\\w.]+|member\\s*\\.host\\(\\)|(\\.|::)(" + hidden + ")\\b");
+        Pattern use = Pattern.compile("dev\\.liveset\\.(?!daemon\\.)[\\w.]+|member\\s*\\.host\\(\\)");
         Set<String> undocumented = new TreeSet<>();
         for (String name : List.of("status", "page", "commands")) {
             try (Stream<Path> files =
@@ -552,11 +593,15 @@ class ArchitectureTest {
                 }
             }
         }
-        // Handing a host over to the daemon's next process is no command for the pool.
+        // Handing a host over to the daemon's next process, and sizing or formatting a disk, are no commands for the
+        // pool.
         assertEquals(
                 Set.of(
                         "Handover.java uses dev.liveset.member.support.MemberAccess",
-                        "Handover.java uses dev.liveset.ConfigDigest"),
+                        "Handover.java uses dev.liveset.internal.ConfigDigest",
+                        "LostStatefile.java uses dev.liveset.codec.formats.StatefileFormat",
+                        "LostStatefile.java uses dev.liveset.codec.formats.StatefileMove",
+                        "VmVerbs.java uses dev.liveset.recovery.table.PoolTable"),
                 undocumented);
     }
 
@@ -568,19 +613,19 @@ class ArchitectureTest {
         forEachClass((name, references) -> {
             if (!packageOf(name).startsWith("sim")
                             && references.texts().stream().anyMatch(command.asPredicate())
-                    || references.methods().contains("dev.liveset.ShellWords.command")
-                    || references.methods().contains("dev.liveset.ShellWords.cited")) {
+                    || references.methods().contains("dev.liveset.internal.ShellWords.command")
+                    || references.methods().contains("dev.liveset.internal.ShellWords.cited")) {
                 naming.add(name);
             }
         });
-        assertEquals(Set.of("dev.liveset.ShellWords"), naming); // One of its methods calls the other.
+        assertEquals(Set.of("dev.liveset.internal.ShellWords"), naming); // One of its methods calls the other.
     }
 
-    /** Returns the classes that use one of the types, other than pure classes and codecs. */
+    /** Returns the classes that use one of the types, other than pure classes, codecs and the format of recordings. */
     private static Set<String> impureUsersOf(String... types) throws Exception {
         Set<String> users = new TreeSet<>();
         forEachClass((name, references) -> {
-            if (!and(PURE, "codec").contains(packageOf(name))
+            if (!and(PURE, "codec", "replay").contains(packageOf(name))
                     && Stream.of(types).anyMatch(references.classes()::contains)) {
                 users.add(name.substring(BASE.length() + 1));
             }
@@ -603,7 +648,9 @@ class ArchitectureTest {
                 || packageOf(user).startsWith(packageOf(used) + ".")
                         && USED_FROM_BELOW.stream().anyMatch(type -> matches(type, used))
                 || packageOf(user).startsWith("member.")
-                        && MEMBER_VOCABULARY.stream().anyMatch(type -> matches(type, used));
+                        && packageOf(used).equals("member")
+                        && (!matches(Member.class.getName(), used)
+                                || USERS_OF_MEMBER.stream().anyMatch(type -> matches(type, user)));
     }
 
     private static boolean isPartOfFacade(String used, String user) {
@@ -684,10 +731,11 @@ class ArchitectureTest {
         return path.substring(0, path.length() - ".class".length()).replace('/', '.');
     }
 
-    /** The package of a class, relative to the base package. */
+    /** The package of a class, relative to the base package. An engine has the name of its exported package. */
     private static String packageOf(String className) {
         String rest = className.substring(BASE.length() + 1);
         int dot = rest.lastIndexOf('.');
-        return dot < 0 ? "" : rest.substring(0, dot);
+        String name = dot < 0 ? "" : rest.substring(0, dot);
+        return ENGINES.getOrDefault(name, name);
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +66,9 @@ class ModuleExamplesTest {
 
         String test =
                 FIRST_TEST.matcher(text).results().findFirst().orElseThrow().group(1);
-        assertTrue(Files.exists(Path.of("..", library.folder(), "src/test/java", folder, test + ".java")), test);
+        try (Stream<Path> files = Files.walk(Path.of("..", library.folder(), "src/test/java"))) {
+            assertTrue(files.anyMatch(file -> file.endsWith(test + ".java")), test);
+        }
     }
 
     private String run(String statements, List<Library> libraries) throws Exception {

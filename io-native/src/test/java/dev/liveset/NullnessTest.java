@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.objectweb.asm.Type;
 
@@ -31,16 +30,7 @@ class NullnessTest {
     private static final Pattern DOCUMENTED = Pattern.compile("(?s)/\\*\\*(.*?)\\*/\\s*([^{;/]*)");
     private static final Pattern ALLOWS_NULL =
             Pattern.compile("(?i)\\b(or|otherwise|be) null\\b|\\bnull (if|unless|for|while)\\b");
-    private static final List<Class<?>> API = new ArrayList<>();
-
-    @BeforeAll
-    static void findApi() throws Exception {
-        for (String line : Files.readAllLines(Path.of("src/test/resources/dev/liveset/public-types.txt"))) {
-            if (line.startsWith("api ")) {
-                API.add(Class.forName(line.substring(4).strip(), false, NullnessTest.class.getClassLoader()));
-            }
-        }
-    }
+    private static final List<Class<?>> API = ExportedTypes.ALL;
 
     @Test
     void shouldMarkEveryType() {
@@ -95,9 +85,7 @@ class NullnessTest {
     }
 
     private static void declare(Executable code, String result, Map<String, AnnotatedType> declared) {
-        if (Modifier.isPublic(code.getModifiers())
-                && !code.isSynthetic()
-                && !code.isAnnotationPresent(Internal.class)) {
+        if (Modifier.isPublic(code.getModifiers()) && !code.isSynthetic() && !ExportedTypes.isHidden(code)) {
             declared.put(result, code.getAnnotatedReturnType());
             for (int i = 0; i < code.getParameterCount(); i++) {
                 declared.put(NullFlow.parameter(result, i), code.getAnnotatedParameterTypes()[i]);

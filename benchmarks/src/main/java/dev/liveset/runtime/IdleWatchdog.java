@@ -3,7 +3,7 @@ package dev.liveset.runtime;
 import dev.liveset.fencing.Watchdog;
 
 /** A watchdog for benchmarks in which no host may fence itself. */
-final class IdleWatchdog implements Watchdog {
+public final class IdleWatchdog implements Watchdog {
     @Override
     public long arm(long timeoutNanos) {
         return timeoutNanos;

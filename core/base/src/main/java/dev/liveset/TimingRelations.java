@@ -1,6 +1,7 @@
 package dev.liveset;
 
-import dev.liveset.TimingRelation.Parameter;
+import dev.liveset.internal.TimingRelation;
+import dev.liveset.internal.TimingRelation.Parameter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.liveset.codec.PoolCodec;
+import dev.liveset.codec.formats.PoolCodec;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -22,7 +22,7 @@ public final class Captures {
     }
 
     /** The UDP payloads of the captured heartbeats. */
-    static List<ByteBuffer> heartbeats() {
+    public static List<ByteBuffer> heartbeats() {
         ByteBuffer file = ByteBuffer.wrap(read("heartbeats-3hosts-10s.pcap")).order(ByteOrder.LITTLE_ENDIAN);
         List<ByteBuffer> payloads = new ArrayList<>();
         int at = PCAP_FILE_HEADER;

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Every public field of a value object, also one that is added later, so that no comparison forgets one. */
-final class Fields {
+public final class Fields {
     private Fields() {}
 
-    static Map<String, String> of(Object value) {
+    public static Map<String, String> of(Object value) {
         Map<String, String> fields = new TreeMap<>();
         try {
             for (Field field : value.getClass().getFields()) {

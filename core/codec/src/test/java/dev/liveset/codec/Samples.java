@@ -1,23 +1,24 @@
 package dev.liveset.codec;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.Answer;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.ConfirmedDead;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.ConfirmedDead;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolTable;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Region contents with something in every field. */
-@SuppressWarnings("EnumOrdinal") // Only to have every constant in turn.
+@SuppressWarnings("EnumOrdinal")
+public // Only to have every constant in turn.
 final class Samples {
     private Samples() {}
 
-    static Manifest manifest(int host, long incarnation, long sequence, int claims) {
+    public static Manifest manifest(int host, long incarnation, long sequence, int claims) {
         List<Claim> list = new ArrayList<>();
         for (int i = 0; i < claims; i++) {
             ClaimState state = ClaimState.values()[i % ClaimState.values().length];
@@ -47,7 +48,7 @@ final class Samples {
                 Manifest.Fitness.FIT);
     }
 
-    static PoolTable table(long epoch, long sequence, int vms) {
+    public static PoolTable table(long epoch, long sequence, int vms) {
         List<VmRecord> list = new ArrayList<>();
         for (int i = 0; i < vms; i++) {
             list.add(new VmRecord(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.AllocatedBytes;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.formats.ImageVdi;
 import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.statefile.SectionStatus;
 import java.io.IOException;

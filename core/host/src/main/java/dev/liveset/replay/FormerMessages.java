@@ -1,17 +1,17 @@
 package dev.liveset.replay;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.ChangeInput;
-import dev.liveset.agent.Command;
-import dev.liveset.agent.Event;
-import dev.liveset.codec.OrderCodec;
-import dev.liveset.recovery.CallOutcome;
-import dev.liveset.recovery.CommandPacket;
-import dev.liveset.recovery.PoolCommand;
-import dev.liveset.recovery.Probe;
+import dev.liveset.agent.step.ChangeInput;
+import dev.liveset.agent.step.Command;
+import dev.liveset.agent.step.Event;
+import dev.liveset.codec.formats.OrderCodec;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSetting;
-import dev.liveset.statefile.BootRecord;
+import dev.liveset.recovery.table.CallOutcome;
+import dev.liveset.recovery.table.CommandPacket;
+import dev.liveset.recovery.table.PoolCommand;
+import dev.liveset.recovery.table.Probe;
+import dev.liveset.recovery.table.VmSetting;
+import dev.liveset.statefile.sections.BootRecord;
 import java.util.Set;
 
 /** The records in which releases up to 0.7.0 stored several kinds of events or commands. {@link StoredShapes} names them. */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.liveset.LivesetException;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.StatefileDump;
+import dev.liveset.codec.formats.StatefileDump;
 import dev.liveset.runtime.files.AtomicFiles;
 import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.statefile.StatefileVdi;

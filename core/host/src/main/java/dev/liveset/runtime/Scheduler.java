@@ -24,7 +24,7 @@ public interface Scheduler {
      * host stands for election, that delays the call by the grace period, which is 24 s by default.
      *
      * <p>Calls about different hosts may run concurrently. A call that exceeds the
-     * {@linkplain VmDeadlines#start deadline for starting a VM} is interrupted and repeated.
+     * deadline for starting a VM is interrupted and repeated.
      *
      * @param fenced the host, the incarnation and the evidence
      * @throws Exception to have the call repeated, after a pause that grows from 1 s to 4 s

@@ -1,11 +1,11 @@
 package dev.liveset.replay;
 
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
-import dev.liveset.agent.HostAgent;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
+import dev.liveset.agent.step.HostAgent;
 import dev.liveset.failover.SearchingPlanner;
-import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.table.RecoverySettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

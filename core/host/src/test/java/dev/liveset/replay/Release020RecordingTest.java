@@ -3,9 +3,9 @@ package dev.liveset.replay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.liveset.agent.Command;
-import dev.liveset.agent.Event;
-import dev.liveset.recovery.PoolCommand;
+import dev.liveset.agent.step.Command;
+import dev.liveset.agent.step.Event;
+import dev.liveset.recovery.table.PoolCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.agent.ChangeInput;
-import dev.liveset.agent.Event;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.LastWords;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.PoolTable;
+import dev.liveset.agent.step.ChangeInput;
+import dev.liveset.agent.step.Event;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.LastWords;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolTable;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -10,6 +10,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.runtime.disk.DirectFile;
 import dev.liveset.runtime.disk.PathIdentityCheck;
 import dev.liveset.runtime.files.MountTable;
+import dev.liveset.runtime.host.Mount;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

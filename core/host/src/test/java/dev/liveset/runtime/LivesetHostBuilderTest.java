@@ -7,6 +7,7 @@ import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.host.HostBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

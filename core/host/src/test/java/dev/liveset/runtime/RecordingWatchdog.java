@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A watchdog that only notes what it was told; its reset does not take the process along. */
-final class RecordingWatchdog implements Watchdog {
+public final class RecordingWatchdog implements Watchdog {
     volatile boolean closed;
 
-    final List<String> told = new CopyOnWriteArrayList<>();
-    boolean isLeftRunning;
-    boolean works = true;
+    public final List<String> told = new CopyOnWriteArrayList<>();
+    public boolean isLeftRunning;
+    public boolean works = true;
     boolean tellsItsEnd = true;
 
     @Override

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 
 /** A disk in memory whose requests can be made to hang or to fail. */
-final class SwitchedVdi implements StatefileVdi {
+public final class SwitchedVdi implements StatefileVdi {
     final CountDownLatch hanging = new CountDownLatch(1);
     final CountDownLatch closed = new CountDownLatch(1);
     volatile CountDownLatch cable;
@@ -15,7 +15,7 @@ final class SwitchedVdi implements StatefileVdi {
     volatile String warning = "";
     private final byte[] bytes;
 
-    SwitchedVdi(long sizeBytes) {
+    public SwitchedVdi(long sizeBytes) {
         bytes = new byte[(int) sizeBytes];
     }
 

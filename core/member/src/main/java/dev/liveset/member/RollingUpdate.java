@@ -1,6 +1,11 @@
 package dev.liveset.member;
 
 import dev.liveset.LivesetException;
+import dev.liveset.member.update.UpdateCalls;
+import dev.liveset.member.update.UpdateLease;
+import dev.liveset.member.update.UpdateOptions;
+import dev.liveset.member.update.UpdatePlanner;
+import dev.liveset.member.update.UpdateRun;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

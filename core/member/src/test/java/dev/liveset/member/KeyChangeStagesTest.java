@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.StatefileDump;
+import dev.liveset.codec.formats.StatefileDump;
 import dev.liveset.member.KeyChange.Stage;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.statefile.StatefileVdi;

@@ -8,8 +8,8 @@ import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.PoolRecord;
-import dev.liveset.codec.StatefileFormat;
+import dev.liveset.codec.formats.PoolRecord;
+import dev.liveset.codec.formats.StatefileFormat;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -33,9 +33,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** What outlives a member: the machine's VMs, its watchdog device and its directory. */
-final class TestMachine implements Hypervisor {
+public final class TestMachine implements Hypervisor {
     /** Short intervals make the tests quick, and long timeouts make them tolerate a loaded machine. */
-    static final Timings TIMINGS = Timings.builder()
+    public static final Timings TIMINGS = Timings.builder()
             .heartbeat(Duration.ofMillis(100), Duration.ofSeconds(4))
             .statefile(Duration.ofMillis(100), Duration.ofSeconds(4))
             .watchdog(Duration.ofSeconds(8), Duration.ofSeconds(8))
@@ -43,14 +43,14 @@ final class TestMachine implements Hypervisor {
             .pauseBudget(Duration.ofMillis(1500))
             .build();
 
-    final UUID id;
-    final String name;
-    final InetSocketAddress address = freeAddress();
-    final Set<VmId> running = ConcurrentHashMap.newKeySet();
+    public final UUID id;
+    public final String name;
+    public final InetSocketAddress address = freeAddress();
+    public final Set<VmId> running = ConcurrentHashMap.newKeySet();
     /** Every start and stop of a VM, and every disarming and reset. */
-    final List<String> history = new CopyOnWriteArrayList<>();
+    public final List<String> history = new CopyOnWriteArrayList<>();
 
-    volatile boolean armed;
+    public volatile boolean armed;
     /** Whether the watchdog only ends processes, and cannot be taken up by another handle. */
     volatile boolean hasPlainKeeper;
 
@@ -63,7 +63,7 @@ final class TestMachine implements Hypervisor {
 
     private final Path root;
 
-    TestMachine(Path root, String name, UUID id) {
+    public TestMachine(Path root, String name, UUID id) {
         this.root = root;
         this.name = name;
         this.id = id;
@@ -80,7 +80,8 @@ final class TestMachine implements Hypervisor {
     }
 
     /** Creates the statefile for a pool of these machines, with HA on. */
-    static PoolConfig format(Path root, List<TestMachine> machines, Timings timings, int room) throws IOException {
+    public static PoolConfig format(Path root, List<TestMachine> machines, Timings timings, int room)
+            throws IOException {
         PoolConfig pool = new PoolConfig(
                 "test",
                 new Generation("c".repeat(32)),
@@ -107,7 +108,7 @@ final class TestMachine implements Hypervisor {
         }
     }
 
-    Member.Builder builder() {
+    public Member.Builder builder() {
         return Member.builder()
                 .statefile(root.resolve("statefile").toString())
                 .self(id, name, address)

@@ -5,12 +5,12 @@ import java.util.BitSet;
 import java.util.List;
 
 /** Answers by trying everything, from the public view of the pool only: the oracle for small pools. */
-final class BruteForce {
+public final class BruteForce {
 
     private BruteForce() {}
 
     /** Whether any placement of the protected VMs that {@code lost} leaves waiting exists, stranded ones left out. */
-    static boolean canPlace(PlannerPool pool, BitSet lost) {
+    public static boolean canPlace(PlannerPool pool, BitSet lost) {
         PlannerPool after = pool.after(nothingPlaced(pool, lost));
         List<PlannerVm> waiting = new ArrayList<>();
         for (int v = 0; v < after.vmCount(); v++) {
@@ -118,7 +118,7 @@ final class BruteForce {
         return live(pool).size();
     }
 
-    static List<Integer> live(PlannerPool pool) {
+    public static List<Integer> live(PlannerPool pool) {
         List<Integer> live = new ArrayList<>();
         for (int h = 0; h < pool.hostCount(); h++) {
             if (pool.host(h).alive()) {

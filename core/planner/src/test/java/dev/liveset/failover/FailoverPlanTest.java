@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.failover.search.WorstFitPlanner;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;

@@ -8,11 +8,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Checks a plan against the pool from first principles, sharing no code with the planners. */
-final class PlanChecker {
+public final class PlanChecker {
 
     private PlanChecker() {}
 
-    static void check(PlannerPool pool, FailoverPlan plan) {
+    public static void check(PlannerPool pool, FailoverPlan plan) {
         Set<Integer> left = new HashSet<>();
         plan.leftOver().forEach(l -> assertTrue(left.add(l.vm()), "left over once"));
         long[][] used = new long[pool.hostCount()][1 + pool.resources().size()];

@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /** Generated pools with measured answers. The README beside the resources describes them. */
-final class PlannerData {
+public final class PlannerData {
 
     private PlannerData() {}
 
-    static List<String> lines(String name) {
+    public static List<String> lines(String name) {
         try (InputStream file = new GZIPInputStream(PlannerData.class.getResourceAsStream("/pools/" + name + ".gz"))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
@@ -36,12 +36,12 @@ final class PlannerData {
                 .toArray();
     }
 
-    static String id(String line) {
+    public static String id(String line) {
         Matcher matcher = Pattern.compile("\"id\":\"([^\"]*)\"").matcher(line);
         return matcher.find() ? matcher.group(1) : "";
     }
 
-    static PlannerPool pool(String line) {
+    public static PlannerPool pool(String line) {
         boolean brief = !line.contains("free_mib");
         long[] host = numbers(line, "vm_host");
         return PlannerPool.of(
@@ -50,7 +50,7 @@ final class PlannerData {
                 Arrays.stream(host).mapToInt(Math::toIntExact).toArray());
     }
 
-    static List<BitSet> badSets(String line) {
+    public static List<BitSet> badSets(String line) {
         Matcher matcher = Pattern.compile("\\[([0-9, ]+)\\]").matcher(line.substring(line.indexOf("bad_sets")));
         return matcher.results()
                 .map(m -> Arrays.stream(m.group(1).split(","))

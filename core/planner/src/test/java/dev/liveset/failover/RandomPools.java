@@ -5,12 +5,12 @@ import java.util.BitSet;
 import java.util.Random;
 
 /** Random pools from a seed. */
-final class RandomPools {
+public final class RandomPools {
 
     private RandomPools() {}
 
     /** Agile and protected, memory only, everything running. */
-    static PlannerPool plain(long seed, int maxHosts, int maxVms, int maxMib) {
+    public static PlannerPool plain(long seed, int maxHosts, int maxVms, int maxMib) {
         Random random = new Random(seed);
         int hosts = 1 + random.nextInt(maxHosts);
         long[] free = new long[hosts];
@@ -28,7 +28,7 @@ final class RandomPools {
     }
 
     /** With every rule there is: dead and disabled hosts, vCPUs, allowed hosts, groups, migrations, halted VMs. */
-    static PlannerPool ruled(long seed, int maxHosts, int maxVms) {
+    public static PlannerPool ruled(long seed, int maxHosts, int maxVms) {
         Random random = new Random(seed);
         PlannerPool.Builder pool = PlannerPool.builder().resource("vcpus");
         int hosts = 1 + random.nextInt(maxHosts);
@@ -71,7 +71,7 @@ final class RandomPools {
     }
 
     /** A random set of hosts of the pool. */
-    static BitSet lost(long seed, PlannerPool pool) {
+    public static BitSet lost(long seed, PlannerPool pool) {
         Random random = new Random(~seed);
         BitSet lost = new BitSet();
         int odds = 1 + random.nextInt(4);

@@ -10,7 +10,7 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
  * Gives a slow property the share of its tries that {@code -Dliveset.planner.percent} sets. Each run draws other pools,
  * so CI tries a share, and the release check all.
  */
-final class Sampled implements AroundPropertyHook {
+public final class Sampled implements AroundPropertyHook {
     private static final int PERCENT = Integer.getInteger("liveset.planner.percent", 100);
 
     @Override

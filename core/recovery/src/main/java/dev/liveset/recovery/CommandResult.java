@@ -1,10 +1,10 @@
 package dev.liveset.recovery;
 
-import dev.liveset.Internal;
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.answers.Refusal;
 import dev.liveset.answers.Why;
+import dev.liveset.internal.Internal;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The master's permission for one host to run one VM; see <a href="{@docRoot}/manual/RECOVERY.html">RECOVERY</a>. A
  * host accepts a permit only if three conditions hold. The permit names the host's current run. It was issued in the
- * master's term of office that the host recognizes. Finally, the host has not already reported, in an {@link Answer},
+ * master's term of office that the host recognizes. Finally, the host has not already reported, in an {@code Answer},
  * that it has finished with the permit.
  *
  * @param epoch the id of the master's term of office in which the permit was issued; see {@link #epoch(long, int)}

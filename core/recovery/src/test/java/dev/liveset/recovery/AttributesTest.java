@@ -1,14 +1,18 @@
 package dev.liveset.recovery;
 
-import static dev.liveset.recovery.MasterFixture.ONE;
-import static dev.liveset.recovery.MasterFixture.done;
-import static dev.liveset.recovery.MasterFixture.record;
-import static dev.liveset.recovery.MasterFixture.refused;
+import static dev.liveset.recovery.table.MasterFixture.ONE;
+import static dev.liveset.recovery.table.MasterFixture.done;
+import static dev.liveset.recovery.table.MasterFixture.record;
+import static dev.liveset.recovery.table.MasterFixture.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.recovery.table.MasterFixture;
+import dev.liveset.recovery.table.PoolCommand;
+import dev.liveset.recovery.table.RecoveryFixture;
+import dev.liveset.recovery.table.VmSetting;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

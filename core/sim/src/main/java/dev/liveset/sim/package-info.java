@@ -8,6 +8,6 @@
  * <p>This package is the API. Its internal subpackages are {@code parts} (time, randomness, disk, network),
  * {@code world} (the machines), {@code faults} (what can go wrong), {@code checkers} (the invariants),
  * {@code stories} (the course of a run) and {@code pairs} (the matrix of ordinary life).
- * Each depends only on those listed before it.
+ * Each depends only on those listed before it. {@code runs} plays scenarios with them.
  */
 package dev.liveset.sim;

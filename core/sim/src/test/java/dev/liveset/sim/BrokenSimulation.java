@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** A {@link Simulation} of hosts that have a planted bug: the same simulation, in {@link BrokenClasses}. */
-final class BrokenSimulation {
+public final class BrokenSimulation {
     private final Object simulation;
 
     BrokenSimulation(BrokenClasses classes, Simulation sound) {
@@ -27,7 +27,7 @@ final class BrokenSimulation {
         }
     }
 
-    RunReport run(long seed) {
+    public RunReport run(long seed) {
         return (RunReport) call(simulation, "run", List.of(long.class), seed);
     }
 
@@ -40,7 +40,7 @@ final class BrokenSimulation {
         return (OptionalInt) call(simulation, "eventsOfSafeFailure", List.of(long.class), seed);
     }
 
-    RunReport play(List<String> timeline, long seed) {
+    public RunReport play(List<String> timeline, long seed) {
         return (RunReport) call(simulation, "play", List.of(List.class, long.class), timeline, seed);
     }
 

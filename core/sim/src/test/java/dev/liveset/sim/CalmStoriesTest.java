@@ -3,6 +3,7 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.liveset.sim.runs.Scenario;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * The scenarios that tell of needless resets, as operators of HA systems report them, hold in a pool of any size and by each
- * policy. {@link ScenarioTest} has the histories of some sizes. {@code -Dliveset.stories=all} plays pools of 16 hosts too.
+ * policy. {@code ScenarioTest} has the histories of some sizes. {@code -Dliveset.stories=all} plays pools of 16 hosts too.
  */
 @Tag("slow")
 class CalmStoriesTest {

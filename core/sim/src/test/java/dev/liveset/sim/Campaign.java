@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * The budget that all tests over many seeds share. CI plays 5 % of each test's full count.
  * {@code -Dliveset.sim.percent=100} plays all of it, and {@code -Dliveset.sim.seed=S} starts at another seed.
  */
-final class Campaign {
+public final class Campaign {
     static final long FIRST_SEED = Long.getLong("liveset.sim.seed", 1);
     private static final int PERCENT = Integer.getInteger("liveset.sim.percent", 5);
 
@@ -22,7 +22,7 @@ final class Campaign {
         return (int) Math.max(1, ((long) full * PERCENT + 99) / 100);
     }
 
-    static long[] seeds(int full) {
+    public static long[] seeds(int full) {
         return LongStream.range(FIRST_SEED, FIRST_SEED + share(full)).toArray();
     }
 
@@ -49,7 +49,7 @@ final class Campaign {
         return coverage;
     }
 
-    static Coverage play(int full, Simulation simulation, String... goals) {
+    public static Coverage play(int full, Simulation simulation, String... goals) {
         return play(
                 full,
                 seed -> {

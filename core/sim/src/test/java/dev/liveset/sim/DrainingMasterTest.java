@@ -3,7 +3,7 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.agent.Command;
+import dev.liveset.agent.step.Command;
 import dev.liveset.member.support.MemberAccess;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.sim.runs.SimPools;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,10 +79,10 @@ class FaultPointsTest {
             point("sf.ioerror.once", Cost.NOBODY, "20 fail-storage h2 for 0.2"),
             covered(
                     "sf.version",
-                    "dev.liveset.agent.AgentStartStoriesTest#shouldRefuseAnotherGenerationOrVersionAtOnce"),
+                    "dev.liveset.agent.step.AgentStartStoriesTest#shouldRefuseAnotherGenerationOrVersionAtOnce"),
             covered(
                     "sf.genuuid",
-                    "dev.liveset.agent.AgentStartStoriesTest#shouldRefuseAnotherGenerationOrVersionAtOnce"),
+                    "dev.liveset.agent.step.AgentStartStoriesTest#shouldRefuseAnotherGenerationOrVersionAtOnce"),
             point("sf.time.=T2/2+t2", Cost.NOBODY, "20 stall-read h2 for 1.25"),
             point("sf.time.=T2/2+t2.onwrite", Cost.NOBODY, "20 stall-write h2 for 1.25"),
             point("sf.time.<T2", Cost.NOBODY, "20 stall-read h2 for 1.5"),
@@ -115,8 +116,8 @@ class FaultPointsTest {
                     .on(2),
             covered(
                     "wd.instance.unavailable",
-                    "dev.liveset.agent.AgentStartStoriesTest#shouldStopWhenItsWatchdogCannotBeArmed"),
-            covered("wd.open", "dev.liveset.runtime.AgentDutyTest#shouldTellWhyTheWatchdogCannotBeArmed"),
+                    "dev.liveset.agent.step.AgentStartStoriesTest#shouldStopWhenItsWatchdogCannotBeArmed"),
+            covered("wd.open", "dev.liveset.runtime.host.AgentDutyTest#shouldTellWhyTheWatchdogCannotBeArmed"),
             point("com.pthread", Cost.H2, "20 crash-agent h2"),
             none("sc.socket", "a host has no control socket: commands come from its own process or its standard input"),
             none(

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.codec.PoolCodec;
-import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.codec.formats.PoolCodec;
+import dev.liveset.heartbeat.messages.HeartbeatMessage;
+import dev.liveset.sim.runs.SimPools;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;

@@ -465,7 +465,7 @@ public enum PlantedBug {
     /** The master ignores a VM's preferred hosts. It should restart the VM on one of them if possible. */
     PREFERENCE_IGNORED(edit("PlacementRules", "vm.attributes().hosts(Attribute.PREFER)", "0")),
     /** Editing one setting of a VM overwrites all of its settings. The other settings should stay unchanged. */
-    EDIT_REPLACES_THE_VM(edit("TableEditor", "command.settings()))", "dev.liveset.recovery.VmSetting.ALL))")),
+    EDIT_REPLACES_THE_VM(edit("TableEditor", "command.settings()))", "dev.liveset.recovery.table.VmSetting.ALL))")),
     /**
      * A host does not record that one of its VMs has migrated to a machine outside the pool. It should record the
      * migration, so that the pool does not start a second copy of the VM.
@@ -592,7 +592,7 @@ public enum PlantedBug {
     }
 
     /** Returns the simulation with this bug in every host. */
-    BrokenSimulation in(Simulation sound) {
+    public BrokenSimulation in(Simulation sound) {
         return new BrokenSimulation(BrokenClasses.of(this), sound);
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.liveset.agent.watchdog.LeaseTest;
 import dev.liveset.agent.watchdog.SectionEntriesTest;
-import dev.liveset.quorum.StorageGraceTest;
+import dev.liveset.quorum.membership.StorageGraceTest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

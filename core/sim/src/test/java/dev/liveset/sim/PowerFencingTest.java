@@ -3,7 +3,8 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.RuleBranch;
+import dev.liveset.internal.RuleBranch;
+import dev.liveset.sim.runs.SimPools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

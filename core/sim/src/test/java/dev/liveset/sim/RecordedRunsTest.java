@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.TimingPresets;
-import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
-import dev.liveset.runtime.HostBuilder;
+import dev.liveset.runtime.host.HostBuilder;
 import dev.liveset.sim.checkers.JournalJudge;
+import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

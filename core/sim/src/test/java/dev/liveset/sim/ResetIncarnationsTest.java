@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.ForwardingHypervisor;
-import dev.liveset.recovery.PoolLink;
+import dev.liveset.recovery.table.PoolLink;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

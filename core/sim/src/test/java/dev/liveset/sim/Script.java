@@ -1,11 +1,13 @@
 package dev.liveset.sim;
 
-import dev.liveset.RuleBranch;
+import dev.liveset.internal.RuleBranch;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Timeline;
+import dev.liveset.sim.runs.ScenarioPreamble;
+import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.stories.FinalCheck;
 import dev.liveset.sim.world.SimPool;

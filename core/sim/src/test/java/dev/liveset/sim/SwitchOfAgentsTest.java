@@ -3,6 +3,7 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.liveset.sim.runs.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Draws what happened to a pool, a row for each month: what broke above the line, and every host that went below it. */
-final class YearPicture {
+public final class YearPicture {
     private static final Pattern BROKE =
             Pattern.compile(" *([0-9.]+)  pool +# (hang-all-storage|fail-all-storage|cut-all-links) for ([0-9.]+)");
     private static final Pattern WENT = Pattern.compile(" *([0-9.]+)  (h[0-9]+) +dead \\((.*)\\)");
@@ -21,7 +21,7 @@ final class YearPicture {
     private int needless;
 
     /** Adds a month, as its story tells it. */
-    void add(List<String> story) {
+    public void add(List<String> story) {
         int line = 60 + ROW * months++;
         text(8, line + 4, "month " + months);
         shapes.add(String.format(Locale.ROOT, "<path d='M%d %d H%d' stroke='#999'/>", LEFT, line, LEFT + x(1_130)));
@@ -62,7 +62,7 @@ final class YearPicture {
     }
 
     /** The picture as SVG. */
-    String svg() {
+    public String svg() {
         String head = String.format(
                 Locale.ROOT,
                 "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' font-family='sans-serif' font-size='11'>",

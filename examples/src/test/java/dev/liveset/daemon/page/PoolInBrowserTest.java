@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import dev.liveset.examples.Browser;
-import dev.liveset.member.PaperViews;
 import dev.liveset.member.Problem;
+import dev.liveset.member.view.PaperViews;
 import dev.liveset.recovery.VmRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;

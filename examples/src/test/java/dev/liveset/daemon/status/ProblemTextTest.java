@@ -3,10 +3,10 @@ package dev.liveset.daemon.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.member.HostFailure;
-import dev.liveset.member.PaperViews;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.member.view.HostFailure;
+import dev.liveset.member.view.PaperViews;
 import dev.liveset.sim.TestPool;
 import java.util.Map;
 import java.util.UUID;

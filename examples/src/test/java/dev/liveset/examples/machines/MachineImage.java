@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.jna.Native;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.HostAgent;
+import dev.liveset.agent.step.HostAgent;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.FencingPolicy;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.examples.machines.Timeline.Entry;
-import dev.liveset.io.WatchdogGuest;
+import dev.liveset.io.machine.WatchdogGuest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ class WatchdogGuestTest {
                 (
                     echo 0 >/sys/fs/cgroup/service/cgroup.procs
                     exec /jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx48m -Xshare:auto \\
-                        dev.liveset.io.WatchdogGuest $1 /dev/vda
+                        dev.liveset.io.machine.WatchdogGuest $1 /dev/vda
                 )
             }
             if /bin/busybox head -c 512 /dev/vda | /bin/busybox grep -q liveset-fire-drill; then

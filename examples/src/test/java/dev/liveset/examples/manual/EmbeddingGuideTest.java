@@ -134,11 +134,11 @@ class EmbeddingGuideTest {
         String code = FILES.get(0) + FILES.get(1);
         assertEquals("FailoverTest", typeName(FILES.get(1)));
         assertTrue(code.lines().count() <= 40, code);
-        String ours = Files.readString(Path.of("../io-native/src/test/resources/dev/liveset/public-types.txt"));
         Set<String> types = OUR_TYPE.matcher(code)
                 .results()
                 .map(word -> word.group())
-                .filter(word -> ours.contains("." + word + "\n"))
+                .filter(word -> Stream.of("", "member/", "recovery/", "runtime/", "sim/")
+                        .anyMatch(folder -> getClass().getResource("/dev/liveset/" + folder + word + ".class") != null))
                 .collect(Collectors.toSet());
         assertTrue(types.contains("TestPool") && types.size() <= 10, types::toString);
     }

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
-import dev.liveset.Phase;
 import dev.liveset.PoolConfig.Mode;
-import dev.liveset.codec.PoolCodec;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.formats.PoolCodec;
 import dev.liveset.examples.LiveFiles;
 import dev.liveset.examples.ToolProcess;
-import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.heartbeat.messages.HeartbeatMessage;
+import dev.liveset.internal.Phase;
 import java.io.RandomAccessFile;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -4,11 +4,11 @@ import static dev.liveset.tools.lab.LibvirtPair.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.LivesetException;
-import dev.liveset.ShellWords;
 import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.OwnProcess;
+import dev.liveset.internal.ShellWords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.examples.Browser;
 import dev.liveset.sim.RunReport;
-import dev.liveset.sim.Scenario;
+import dev.liveset.sim.runs.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.liveset.io;
 
-import dev.liveset.runtime.Mount;
+import dev.liveset.runtime.host.Mount;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

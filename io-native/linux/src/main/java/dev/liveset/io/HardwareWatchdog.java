@@ -3,6 +3,15 @@ package dev.liveset.io;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.fencing.Watchdog;
+import dev.liveset.internal.Internal;
+import dev.liveset.io.machine.DrillRecord;
+import dev.liveset.io.machine.HolderWatch;
+import dev.liveset.io.machine.Lateness;
+import dev.liveset.io.machine.Libc;
+import dev.liveset.io.machine.LinuxWatchdogOpener;
+import dev.liveset.io.machine.WatchdogDevice;
+import dev.liveset.io.machine.WatchdogFinding;
+import dev.liveset.io.machine.WatchdogProof;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The machine's hardware watchdog, accessed through a device such as {@code /dev/watchdog}. It can be armed only if it
- * passes the checks described in {@link WatchdogProof}. While it is armed, a helper process ({@code watchdog-holder})
+ * passes the checks described in {@code WatchdogProof}. While it is armed, a helper process ({@code watchdog-holder})
  * also keeps the device open, so that a crash of the host process does not close the device, which would restart the
  * timer.
  *
@@ -344,7 +353,10 @@ public final class HardwareWatchdog implements Watchdog {
     /**
      * Returns the problems found during and after arming. Each is either a warning or a failed check that the operator
      * has accepted.
+     *
+     * @hidden
      */
+    @Internal
     public synchronized List<WatchdogFinding> findings() {
         List<WatchdogFinding> all = new ArrayList<>(findings);
         if (holder == null) {

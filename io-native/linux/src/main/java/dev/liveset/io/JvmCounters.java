@@ -1,6 +1,8 @@
 package dev.liveset.io;
 
 import com.sun.jna.Pointer;
+import dev.liveset.io.machine.Libc;
+import dev.liveset.io.machine.PageMemory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

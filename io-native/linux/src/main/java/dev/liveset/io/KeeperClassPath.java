@@ -34,8 +34,8 @@ final class KeeperClassPath implements AutoCloseable {
     private static final List<Class<?>> ONE_OF_EACH_JAR =
             List.of(KeeperMain.class, LivesetException.class, Native.class);
 
-    private static final Pattern NEEDED =
-            Pattern.compile("dev/liveset/(io/)?[^/]+\\.class|com/sun/jna/(.+\\.class|linux-[^/]+/.+)");
+    private static final Pattern NEEDED = Pattern.compile(
+            "dev/liveset/(internal/|io/|io/machine/)?[^/]+\\.class|com/sun/jna/(.+\\.class|linux-[^/]+/.+)");
 
     private final Set<String> places = new LinkedHashSet<>();
     /** Null if every jar is a file. */

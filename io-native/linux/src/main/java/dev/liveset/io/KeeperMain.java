@@ -1,5 +1,7 @@
 package dev.liveset.io;
 
+import dev.liveset.io.machine.Libc;
+import dev.liveset.io.machine.PageMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,7 @@
 package dev.liveset.io;
 
+import dev.liveset.io.machine.WatchdogDevice;
+
 /**
  * The timeouts that a watchdog device really supports, in whole seconds. Drivers round the requested value, some of
  * them up, so the values are probed once, starting with the longest. Values below a quarter of the longest are skipped,

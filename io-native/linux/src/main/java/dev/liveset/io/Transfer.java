@@ -1,5 +1,6 @@
 package dev.liveset.io;
 
+import dev.liveset.io.machine.Libc;
 import java.io.EOFException;
 import java.io.IOException;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Real processes for tests: a "host" in a group of its own with two "VMs", and waiting for what must happen. */
-final class HostProcesses implements AutoCloseable {
+public final class HostProcesses implements AutoCloseable {
     private static final long PATIENCE_NANOS = 30_000_000_000L;
     private static final long LOOK_AGAIN_NANOS = 5_000_000L;
 
@@ -50,7 +50,7 @@ final class HostProcesses implements AutoCloseable {
         return !leader.isAlive() && !group.exists();
     }
 
-    static void eventually(String what, BooleanSupplier condition) {
+    public static void eventually(String what, BooleanSupplier condition) {
         long until = System.nanoTime() + PATIENCE_NANOS;
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - until > 0) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.contract.WatchdogContract;
+import dev.liveset.io.machine.Libc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

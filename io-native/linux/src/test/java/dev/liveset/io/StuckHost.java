@@ -7,8 +7,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A host's JVM for {@link StuckHostTest}: leads a group, starts a VM, is fed for ever, and trusts its keeper. */
-final class StuckHost {
+/** A host's JVM for {@code StuckHostTest}: leads a group, starts a VM, is fed for ever, and trusts its keeper. */
+public final class StuckHost {
     private StuckHost() {}
 
     /** Argument: the file that gets the VM's process id as soon as the keeper is armed. */

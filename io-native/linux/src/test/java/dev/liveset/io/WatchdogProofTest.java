@@ -7,6 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.io.machine.DeviceHolder;
+import dev.liveset.io.machine.DeviceKind;
+import dev.liveset.io.machine.DrillRecord;
+import dev.liveset.io.machine.SimulatedWatchdogDriver;
+import dev.liveset.io.machine.WatchdogDevice;
+import dev.liveset.io.machine.WatchdogExamination;
+import dev.liveset.io.machine.WatchdogFinding;
+import dev.liveset.io.machine.WatchdogProof;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
-import dev.liveset.fencing.KeptWatchdog;
+import dev.liveset.fencing.rules.KeptWatchdog;
+import dev.liveset.io.machine.SimulatedWatchdogDriver;
+import dev.liveset.io.machine.WatchdogExamination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

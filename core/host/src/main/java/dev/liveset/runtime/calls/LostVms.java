@@ -2,7 +2,7 @@ package dev.liveset.runtime.calls;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.recovery.VmRecord;
 import java.util.Set;
 import java.util.stream.Collectors;

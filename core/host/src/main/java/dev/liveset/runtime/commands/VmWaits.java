@@ -2,11 +2,11 @@ package dev.liveset.runtime.commands;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Manifest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.liveset.runtime.fate;
 
-import dev.liveset.agent.FateLink;
+import dev.liveset.agent.step.FateLink;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 

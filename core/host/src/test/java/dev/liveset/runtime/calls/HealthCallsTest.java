@@ -2,8 +2,8 @@ package dev.liveset.runtime.calls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.liveset.agent.Event;
 import dev.liveset.agent.HealthProbe;
+import dev.liveset.agent.step.Event;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.PoolEvent;
-import dev.liveset.runtime.PoolListener;
+import dev.liveset.agent.step.PoolEvent;
+import dev.liveset.runtime.host.PoolListener;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.step.Event;
 import dev.liveset.fencing.PowerFencer;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.fencing.PowerReport.Status;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.Event;
-import dev.liveset.recovery.Probe;
-import dev.liveset.recovery.Probe.Outcome;
+import dev.liveset.agent.step.Event;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
+import dev.liveset.recovery.table.Probe;
+import dev.liveset.recovery.table.Probe.Outcome;
 import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.DirectExecutor;
 import java.io.IOException;

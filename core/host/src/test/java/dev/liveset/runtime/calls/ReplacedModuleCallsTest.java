@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
-import dev.liveset.agent.Command;
+import dev.liveset.agent.step.Command;
 import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

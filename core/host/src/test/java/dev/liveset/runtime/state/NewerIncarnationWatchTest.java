@@ -3,12 +3,12 @@ package dev.liveset.runtime.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.HostId;
-import dev.liveset.agent.Event;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.RegionKind;
-import dev.liveset.recovery.RegionStatus;
+import dev.liveset.agent.step.Event;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.RegionKind;
+import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.liveset.runtime.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.LifeNote;
+import dev.liveset.agent.step.LifeNote;
 import dev.liveset.runtime.net.HeartbeatAddressesTest;
 import dev.liveset.runtime.support.StateFiles;
 import java.nio.file.Path;

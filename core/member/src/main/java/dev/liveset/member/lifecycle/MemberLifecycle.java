@@ -1,9 +1,9 @@
 package dev.liveset.member.lifecycle;
 
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.member.MemberState;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.PoolIntent;
+import dev.liveset.recovery.table.PoolIntent;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package dev.liveset.member.lifecycle;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.PoolStatus;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.PoolIntent;
+import dev.liveset.agent.step.PoolStatus;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolIntent;
 
 /**
  * What the member knows when a {@link Procedure} decides on its next step.

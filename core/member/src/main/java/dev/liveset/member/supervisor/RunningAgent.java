@@ -2,9 +2,9 @@ package dev.liveset.member.supervisor;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.member.lifecycle.Situation;
-import dev.liveset.runtime.HostRuntime;
+import dev.liveset.runtime.host.HostRuntime;
 
 /**
  * One of the agents that a member runs one after another.

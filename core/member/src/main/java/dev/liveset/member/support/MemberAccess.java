@@ -1,10 +1,8 @@
 package dev.liveset.member.support;
 
-import dev.liveset.agent.PoolStatus;
+import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.member.Member;
-import dev.liveset.member.MemberHooks;
-import dev.liveset.member.MemberWorld;
-import dev.liveset.runtime.HostRuntime;
+import dev.liveset.runtime.host.HostRuntime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

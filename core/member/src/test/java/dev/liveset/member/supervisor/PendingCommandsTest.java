@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.PoolCommand;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolCommand;
+import dev.liveset.recovery.table.PoolTable;
 import org.junit.jupiter.api.Test;
 
 class PendingCommandsTest {

@@ -3,8 +3,8 @@ package dev.liveset.agent.changes;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
-import dev.liveset.statefile.HostSection;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.sections.HostSection;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 
 /** Keeps a pool from taking timings that a host of release 0.7.0 would reject or misread. */
 final class OlderTimings {

@@ -1,8 +1,8 @@
 package dev.liveset.agent.fate;
 
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.RegionKind;
 
 /** What this package needs from the rest of the agent. */
 public interface FateActions {

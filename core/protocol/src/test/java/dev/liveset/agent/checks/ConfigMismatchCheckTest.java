@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.ConfigDigest;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.AgentComponents;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.FateLink;
-import dev.liveset.heartbeat.HeartbeatMessage;
-import dev.liveset.statefile.HostSection;
+import dev.liveset.agent.step.AgentComponents;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.FateLink;
+import dev.liveset.heartbeat.messages.HeartbeatMessage;
+import dev.liveset.internal.ConfigDigest;
 import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.sections.HostSection;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import org.junit.jupiter.api.Test;
 
 /** Host 0 of three is about to join. */

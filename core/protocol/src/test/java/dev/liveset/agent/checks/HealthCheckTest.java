@@ -1,20 +1,20 @@
 package dev.liveset.agent.checks;
 
-import static dev.liveset.agent.AgentComponents.MILLI;
+import static dev.liveset.agent.step.AgentComponents.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.AgentComponents;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
-import dev.liveset.agent.FateLink;
 import dev.liveset.agent.HealthSettings;
-import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.step.AgentComponents;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
+import dev.liveset.agent.step.FateLink;
+import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.fencing.Evidence;
-import dev.liveset.recovery.PoolNews;
+import dev.liveset.recovery.table.PoolNews;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.AgentComponents;
-import dev.liveset.agent.Effect;
+import dev.liveset.agent.step.AgentComponents;
+import dev.liveset.agent.step.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

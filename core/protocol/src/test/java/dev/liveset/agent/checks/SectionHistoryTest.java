@@ -2,9 +2,9 @@ package dev.liveset.agent.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.PoolEvent;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.PoolEvent;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

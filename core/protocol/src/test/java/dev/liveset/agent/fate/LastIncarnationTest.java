@@ -3,10 +3,10 @@ package dev.liveset.agent.fate;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.liveset.statefile.BootHistory;
-import dev.liveset.statefile.BootHistory.Status;
-import dev.liveset.statefile.BootRecord;
-import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.sections.BootHistory;
+import dev.liveset.statefile.sections.BootHistory.Status;
+import dev.liveset.statefile.sections.BootRecord;
+import dev.liveset.statefile.sections.HostSection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Timings;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.liveset.agent.watchdog;
 
-import static dev.liveset.agent.AgentComponents.MILLI;
+import static dev.liveset.agent.step.AgentComponents.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
-import dev.liveset.heartbeat.HeartbeatMessage;
+import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -3,13 +3,13 @@ package dev.liveset.agent.watchdog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.PoolSteps;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.FateLink;
-import dev.liveset.agent.LifeNote;
-import dev.liveset.quorum.QuorumFixture;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.FateLink;
+import dev.liveset.agent.step.LifeNote;
+import dev.liveset.internal.PoolSteps;
+import dev.liveset.quorum.membership.QuorumFixture;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 

@@ -3,12 +3,12 @@ package dev.liveset.agent.watchdog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.FateLink;
-import dev.liveset.agent.PoolEvent;
-import dev.liveset.quorum.QuorumFixture;
-import dev.liveset.recovery.PoolNews;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.FateLink;
+import dev.liveset.agent.step.PoolEvent;
+import dev.liveset.quorum.membership.QuorumFixture;
+import dev.liveset.recovery.table.PoolNews;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

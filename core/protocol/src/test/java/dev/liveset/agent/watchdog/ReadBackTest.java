@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.statefile.HostSection;
 import dev.liveset.statefile.SectionStatus;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.sections.HostSection;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import org.junit.jupiter.api.Test;
 
 /** A write counts once a read showed it: on a disk that lies, nobody else saw it either. */

@@ -1,6 +1,6 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.table.RecoveryView;
 
 /** What an earlier agent of this host may have done with a VM without recording it (E8). */
 final class Inheritance {

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.local;
 
 import dev.liveset.Timings;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.RecoveryView;
 
 /**
  * Follows a failed write of a manifest that says <i>armed</i> (E7). Such a write can replace a later <i>not armed</i>

@@ -1,7 +1,7 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmState;
+import dev.liveset.recovery.table.RecoveryView;
 
 /** Whether a claimed VM is where its claim expects it (RECOVERY.md, "States of a claim"). */
 final class Presence {

@@ -1,14 +1,14 @@
 package dev.liveset.recovery.local;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.PoolNews;
-import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.support.LastingProblem;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.PoolNews;
+import dev.liveset.recovery.table.RecoveryActions;
+import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.recovery.table.RecoveryView;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package dev.liveset.recovery.local;
 
-import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.VmStop;
+import dev.liveset.recovery.table.Answer;
 
 /** The stop that ends a claim (RECOVERY.md, "States of a claim"). */
 final class StopProgress {

@@ -2,12 +2,12 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.recovery.Manifest;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.recovery.table.RecoveryView;
 import java.util.HashMap;
 import java.util.Map;
 

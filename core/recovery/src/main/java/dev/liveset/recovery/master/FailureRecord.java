@@ -1,10 +1,10 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.RecoveryView;
 import java.util.StringJoiner;
 
 /** Where one VM has failed (RECOVERY.md, "Where a VM has failed"). */

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.regions.VmNote;
+import dev.liveset.recovery.table.RecoveryView;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolIntent;
-import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolIntent;
+import dev.liveset.recovery.table.RecoveryView;
 
 /** Maintains the per-host flags in the pool table: in maintenance, leaving for a reboot, and asked to return. */
 final class MaintenanceFlags {

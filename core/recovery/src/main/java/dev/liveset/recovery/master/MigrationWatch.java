@@ -1,14 +1,14 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolNews;
-import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.PoolNews;
+import dev.liveset.recovery.table.RecoveryActions;
+import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.recovery.table.RecoveryView;
 
 /**
  * Marks a VM as gone when another tool has migrated it out of the pool, or when its host was removed while the VM may

@@ -1,14 +1,14 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.RecoveryActions;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.local.OwnManifest;
 import dev.liveset.recovery.regions.KnownManifest;
 import dev.liveset.recovery.regions.RegionCache;
 import dev.liveset.recovery.support.LastingProblem;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.RecoveryActions;
+import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.recovery.table.RecoveryView;
 import java.util.Arrays;
 
 /**

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.RecoveryView;
 
 /**
  * Pauses assignments while HA is being switched back on. The hosts arm their watchdogs at different times, and the

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.RecoveryActions;
 import java.util.HashSet;
 import java.util.Set;
 

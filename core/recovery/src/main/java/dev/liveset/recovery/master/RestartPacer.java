@@ -1,12 +1,12 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.Answer;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.RecoveryView;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.Answer;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolIntent;
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.RecoveryView;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmSetting;
+import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.PoolIntent;
+import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.RecoveryView;
+import dev.liveset.recovery.table.VmSetting;
 import java.util.Set;
 
 /**

@@ -3,9 +3,9 @@ package dev.liveset.recovery.moves;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.Claim;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Claim;
 import java.util.regex.Pattern;
 
 /**

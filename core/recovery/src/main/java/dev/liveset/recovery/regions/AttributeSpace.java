@@ -1,8 +1,8 @@
 package dev.liveset.recovery.regions;
 
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.recovery.table.RecoveryView;
 import java.nio.charset.StandardCharsets;
 
 /** The room that {@link Attributes} have and take on the statefile. */

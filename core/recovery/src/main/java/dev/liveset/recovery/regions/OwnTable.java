@@ -1,8 +1,8 @@
 package dev.liveset.recovery.regions;
 
-import dev.liveset.recovery.PoolTable;
-import dev.liveset.recovery.RecoveryActions;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.RecoveryActions;
 
 /** This host's master region: the table that is durable there, and the write in progress. */
 public final class OwnTable {

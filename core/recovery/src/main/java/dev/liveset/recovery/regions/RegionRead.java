@@ -1,6 +1,6 @@
 package dev.liveset.recovery.regions;
 
-import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.table.RecoveryView;
 
 /** The reads of one region: the one in progress, and the last one that was accepted. */
 final class RegionRead {

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.regions;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolTable;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.liveset.recovery.runs;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.table.PoolTable;
 
 /**
  * Something that this host has done with a VM, or has seen it do. Only the journal gets it.

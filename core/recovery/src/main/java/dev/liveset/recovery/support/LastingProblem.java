@@ -1,6 +1,6 @@
 package dev.liveset.recovery.support;
 
-import dev.liveset.recovery.RecoveryView;
+import dev.liveset.recovery.table.RecoveryView;
 
 /** A problem that is reported once, after it has lasted for a while. */
 public final class LastingProblem {

@@ -2,13 +2,13 @@ package dev.liveset.recovery.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.liveset.RuleBranch;
 import dev.liveset.VmId;
-import dev.liveset.recovery.Answer;
-import dev.liveset.recovery.HighWaterMark;
-import dev.liveset.recovery.MonitoringSettings;
+import dev.liveset.internal.RuleBranch;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.RecoverySettings;
+import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.HighWaterMark;
+import dev.liveset.recovery.table.MonitoringSettings;
+import dev.liveset.recovery.table.RecoverySettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.recovery.StopProof;
 import dev.liveset.recovery.master.AssignmentRule.Judgement;
+import dev.liveset.recovery.table.StopProof;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package dev.liveset.sim.checkers;
 
 import dev.liveset.HostSet;
-import dev.liveset.Phase;
 import dev.liveset.PoolConfig;
-import dev.liveset.PoolState;
+import dev.liveset.internal.Phase;
+import dev.liveset.internal.PoolState;
 import dev.liveset.sim.world.PublishedState;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;

@@ -2,8 +2,8 @@ package dev.liveset.sim.checkers;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolTable;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;

@@ -2,8 +2,8 @@ package dev.liveset.sim.checkers;
 
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attribute;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimGuests;
 import dev.liveset.sim.world.SimHost;

@@ -1,8 +1,8 @@
 package dev.liveset.sim.pairs;
 
 import dev.liveset.HostSet;
-import dev.liveset.Phase;
 import dev.liveset.VmId;
+import dev.liveset.internal.Phase;
 import dev.liveset.sim.pairs.Wishes.Absence;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.PublishedState;

@@ -1,7 +1,7 @@
 package dev.liveset.sim.parts;
 
 import dev.liveset.HostSet;
-import dev.liveset.recovery.RegionKind;
+import dev.liveset.recovery.table.RegionKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package dev.liveset.sim.stories;
 
-import dev.liveset.Edition;
 import dev.liveset.HostSet;
+import dev.liveset.internal.Edition;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.parts.SimDisk;

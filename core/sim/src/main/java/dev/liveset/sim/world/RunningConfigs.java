@@ -1,9 +1,9 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.Edition;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
+import dev.liveset.internal.Edition;
 import java.util.Arrays;
 
 /** Records the configurations that the members give their agents, so that the checkers can follow the pool. */

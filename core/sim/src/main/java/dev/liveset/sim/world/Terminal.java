@@ -1,7 +1,7 @@
 package dev.liveset.sim.world;
 
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.PoolCommand;
+import dev.liveset.recovery.table.PoolCommand;
 import java.util.ArrayDeque;
 
 /**

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.VmId;
-import dev.liveset.agent.Command;
-import dev.liveset.agent.Effect;
+import dev.liveset.agent.step.Command;
+import dev.liveset.agent.step.Effect;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.sim.SimPools;
+import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.faults.SimAction;
+import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;

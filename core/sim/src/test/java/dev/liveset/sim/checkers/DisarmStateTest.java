@@ -3,7 +3,7 @@ package dev.liveset.sim.checkers;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.agent.Command;
+import dev.liveset.agent.step.Command;
 import dev.liveset.sim.world.DisarmState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

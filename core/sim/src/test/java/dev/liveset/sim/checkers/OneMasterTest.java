@@ -1,8 +1,8 @@
 package dev.liveset.sim.checkers;
 
-import dev.liveset.agent.Effect;
+import dev.liveset.agent.step.Effect;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
+import dev.liveset.recovery.table.PoolTable;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.member.Failover;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalEvent.CommandEvent;
@@ -17,7 +17,7 @@ import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.runtime.HostBuilder;
+import dev.liveset.runtime.host.HostBuilder;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.VmView;
-import dev.liveset.runtime.HostBuilder;
+import dev.liveset.runtime.host.HostBuilder;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import java.time.Duration;

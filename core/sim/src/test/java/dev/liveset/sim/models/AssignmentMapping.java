@@ -1,18 +1,18 @@
 package dev.liveset.sim.models;
 
 import dev.liveset.HostSet;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
 import dev.liveset.quorum.roles.QuorumView;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.ClaimState;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.sim.models.Lines.Wide;
-import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.sections.HostSection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

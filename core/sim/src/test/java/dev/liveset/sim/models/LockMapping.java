@@ -1,13 +1,13 @@
 package dev.liveset.sim.models;
 
 import dev.liveset.HostSet;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
 import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.sim.models.Lines.Wide;
-import dev.liveset.statefile.HostSection;
-import dev.liveset.statefile.StatefileSnapshot;
+import dev.liveset.statefile.sections.HostSection;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.List;
 
 /** The actions of lock.pml: the agent grants and requests the master lock, and considers itself master. */

@@ -1,7 +1,7 @@
 package dev.liveset.sim.models;
 
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
 import java.util.List;
 
 /** Translates one agent's steps into the actions of one model. It judges nothing; the model does. */

@@ -1,15 +1,15 @@
 package dev.liveset.sim.models;
 
 import dev.liveset.HostSet;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.Event;
-import dev.liveset.quorum.Sightings;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.Event;
+import dev.liveset.quorum.membership.Sightings;
 import dev.liveset.quorum.roles.QuorumView;
-import dev.liveset.recovery.HighWaterMark;
-import dev.liveset.recovery.Manifest;
+import dev.liveset.recovery.table.HighWaterMark;
+import dev.liveset.recovery.table.Manifest;
 import dev.liveset.sim.models.Lines.Wide;
-import dev.liveset.statefile.HostSection;
+import dev.liveset.statefile.sections.HostSection;
 import java.util.List;
 
 /** The actions of rebuild.pml: a new incarnation compares its own data with its mark, and lists the hosts it awaits. */

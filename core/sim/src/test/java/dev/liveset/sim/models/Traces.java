@@ -1,14 +1,14 @@
 package dev.liveset.sim.models;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.AgentConfig;
-import dev.liveset.agent.Effect;
-import dev.liveset.agent.HostAgent;
+import dev.liveset.agent.step.AgentConfig;
+import dev.liveset.agent.step.Effect;
+import dev.liveset.agent.step.HostAgent;
 import dev.liveset.quorum.roles.QuorumView;
-import dev.liveset.recovery.RecoverySettings;
-import dev.liveset.recovery.RecoveryView;
-import dev.liveset.recovery.TableRecovery;
-import dev.liveset.recovery.VmRecovery;
+import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.recovery.table.RecoveryView;
+import dev.liveset.recovery.table.TableRecovery;
+import dev.liveset.recovery.table.VmRecovery;
 import dev.liveset.sim.world.SimPool;
 import java.lang.reflect.Field;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.liveset.sim.models;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.Answer;
-import dev.liveset.recovery.Claim;
-import dev.liveset.recovery.Manifest;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.sim.models.Lines.Wide;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.liveset.sim.world;
 
-import dev.liveset.agent.Command;
-import dev.liveset.agent.Event;
+import dev.liveset.agent.step.Command;
+import dev.liveset.agent.step.Event;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.parts.DiskWrite;
 import dev.liveset.sim.parts.SimRandom;

@@ -1,8 +1,8 @@
 package dev.liveset.sim.years;
 
-import dev.liveset.agent.PoolEvent;
+import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.member.Problem;
-import dev.liveset.runtime.HostBuilder;
+import dev.liveset.runtime.host.HostBuilder;
 import dev.liveset.sim.RealRuns;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;

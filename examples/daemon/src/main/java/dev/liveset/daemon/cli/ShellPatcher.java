@@ -1,8 +1,8 @@
 package dev.liveset.daemon.cli;
 
-import dev.liveset.ShellWords;
 import dev.liveset.daemon.commands.ReturnAtBoot;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.internal.ShellWords;
 import dev.liveset.member.HostView;
 import dev.liveset.member.Patcher;
 import dev.liveset.runtime.support.DaemonThreads;

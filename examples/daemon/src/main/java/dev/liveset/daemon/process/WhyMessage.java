@@ -3,8 +3,8 @@ package dev.liveset.daemon.process;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.daemon.output.Message;
-import dev.liveset.runtime.HostRuntime;
 import dev.liveset.runtime.ToldVerdict;
+import dev.liveset.runtime.host.HostRuntime;
 import java.util.ArrayList;
 import java.util.List;
 

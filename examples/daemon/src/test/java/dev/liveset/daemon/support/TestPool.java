@@ -6,8 +6,8 @@ import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolTable;
 import java.net.InetSocketAddress;
 import java.util.List;
 

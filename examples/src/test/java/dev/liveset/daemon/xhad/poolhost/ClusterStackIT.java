@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.StatefileDump;
+import dev.liveset.codec.formats.StatefileDump;
 import dev.liveset.runtime.FileStatefileVdi;
 import java.io.IOException;
 import java.net.DatagramSocket;

@@ -2,8 +2,8 @@ package dev.liveset.tools.replay;
 
 import dev.liveset.VmId;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.recovery.PoolTable;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
-import dev.liveset.failover.Admission;
 import dev.liveset.failover.PlannerLimits;
 import dev.liveset.failover.PlannerPool;
-import dev.liveset.failover.PlannerSession;
+import dev.liveset.failover.search.Admission;
+import dev.liveset.failover.search.PlannerSession;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,11 +1,11 @@
 package dev.liveset.io.libvirt;
 
-import dev.liveset.IoReason;
 import dev.liveset.LivesetException;
-import dev.liveset.io.XenHost;
+import dev.liveset.internal.IoReason;
 import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.checks.StartHook;
 import dev.liveset.io.libvirt.home.LibvirtHost;
+import dev.liveset.io.machine.XenHost;
 import dev.liveset.member.Problem;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.liveset.io.libvirt;
 
-import dev.liveset.IoReason;
+import dev.liveset.internal.IoReason;
 import dev.liveset.io.libvirt.files.TimeMarks;
 import dev.liveset.recovery.VmBusyException;
 import dev.liveset.runtime.support.DaemonThreads;

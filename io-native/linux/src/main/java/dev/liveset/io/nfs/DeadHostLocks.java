@@ -1,6 +1,6 @@
 package dev.liveset.io.nfs;
 
-import dev.liveset.IoReason;
+import dev.liveset.internal.IoReason;
 import dev.liveset.runtime.files.MountTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

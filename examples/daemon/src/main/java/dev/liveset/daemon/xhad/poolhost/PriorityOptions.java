@@ -2,7 +2,7 @@ package dev.liveset.daemon.xhad.poolhost;
 
 import dev.liveset.io.BootClock;
 import dev.liveset.io.ProcessCare;
-import dev.liveset.runtime.HostBuilder;
+import dev.liveset.runtime.host.HostBuilder;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.codec.StatefileDump.Part;
+import dev.liveset.codec.formats.StatefileDump.Part;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package dev.liveset.daemon.xhad.poolhost;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.liveset.runtime.HostFigures;
-import dev.liveset.runtime.HostFigures.Latency;
+import dev.liveset.runtime.host.HostFigures;
+import dev.liveset.runtime.host.HostFigures.Latency;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

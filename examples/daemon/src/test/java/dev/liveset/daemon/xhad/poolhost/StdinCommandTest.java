@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
-import dev.liveset.PoolState;
-import dev.liveset.agent.Command;
+import dev.liveset.agent.step.Command;
+import dev.liveset.internal.PoolState;
 import org.junit.jupiter.api.Test;
 
 /** Lines on standard input, each as the command that it stands for. */

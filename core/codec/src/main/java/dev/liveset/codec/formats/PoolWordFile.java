@@ -1,0 +1,41 @@
+package dev.liveset.codec.formats;
+
+import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.section.GlobalSectionLayout;
+import dev.liveset.codec.section.PoolWordCodec;
+import dev.liveset.statefile.sections.PoolWord;
+
+/**
+ * Converts a configuration record ({@link PoolWord}) to and from the content of a local file. The file has the format
+ * of an unsigned section that holds nothing else.
+ */
+public final class PoolWordFile {
+    private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
+
+    private PoolWordFile() {}
+
+    public static byte[] encode(PoolWord word) {
+        try (CheckedMemory page = CheckedMemory.allocate(SECTION)) {
+            codec().encode(word, page, 0);
+            byte[] bytes = new byte[SECTION];
+            page.getBytes(0, bytes, 0, SECTION);
+            return bytes;
+        }
+    }
+
+    /** Decodes a configuration record. Returns null if the bytes are damaged. */
+    public static PoolWord decode(byte[] bytes) {
+        if (bytes.length != SECTION) {
+            return null;
+        }
+        try (CheckedMemory page = CheckedMemory.allocate(SECTION)) {
+            page.putBytes(0, bytes, 0, SECTION);
+            return codec().decode(page, 0);
+        }
+    }
+
+    private static PoolWordCodec codec() {
+        return new PoolWordCodec(PoolKeys.none().seal()); // The file must outlast a change of the pool's key.
+    }
+}

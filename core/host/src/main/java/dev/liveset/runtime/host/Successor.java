@@ -1,0 +1,43 @@
+package dev.liveset.runtime.host;
+
+import dev.liveset.PoolConfig;
+import dev.liveset.runtime.support.Failures;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds a host's next agent after the previous one has stopped for a configuration change (see
+ * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>).
+ */
+public final class Successor {
+    private Successor() {}
+
+    /**
+     * Builds the host with the new configuration, and falls back to the old configuration if the build throws. Start
+     * the returned host immediately, because nothing feeds the watchdog in the meantime.
+     *
+     * <p>A host that falls back stays in the pool and keeps its VMs. If other hosts have switched to the new
+     * configuration, this host retries the switch after the join timeout (the time that a starting host has to join the
+     * pool). If no host has switched, the change is abandoned.
+     *
+     * @param next the configuration that the {@link HostBuilder#changes} callback received
+     * @param former the configuration of the agent that has stopped
+     * @param build builds the host, or your wrapper around it; if it throws, it must first close whatever it has opened
+     */
+    public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build) {
+        return build(next, former, build, LoggerFactory.getLogger("dev.liveset")::error);
+    }
+
+    /** The same, but a fallback is reported to {@code log}. */
+    public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build, Consumer<String> log) {
+        try {
+            return build.apply(next);
+        } catch (RuntimeException e) {
+            log.accept("This host cannot apply version "
+                    + next.edition().number() + " of the pool's configuration, and keeps version "
+                    + former.edition().number() + ": " + Failures.reason(e));
+            return build.apply(former);
+        }
+    }
+}
