@@ -5,9 +5,9 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.member.support.MemberWorld;
-import dev.liveset.member.support.Tasks;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.LivesetQuorum;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -32,15 +33,11 @@ public final class MemberQuorum implements LivesetQuorum {
 
     private final Supervisor supervisor;
     private final MemberWorld world;
-    private final Tasks tasks;
     private final Map<Consumer<Boolean>, Watch> watches = new ConcurrentHashMap<>();
-    /** Shared by all callers of {@link #whenMaster}, so that one task polls for them. */
-    private CompletableFuture<Void> elected = CompletableFuture.completedFuture(null);
 
     public MemberQuorum(Supervisor supervisor, MemberWorld world) {
         this.supervisor = supervisor;
         this.world = world;
-        tasks = new Tasks(world);
     }
 
     /** Returns all hosts of the pool, or none until the statefile has been read. */
@@ -96,20 +93,18 @@ public final class MemberQuorum implements LivesetQuorum {
     }
 
     @Override
-    public synchronized CompletableFuture<Void> whenMaster() {
-        if (isMaster()) {
-            return world.forApplication(CompletableFuture.completedFuture(null));
+    public CompletableFuture<Boolean> whenMaster(Duration limit) {
+        if (limit.isNegative()) {
+            throw new IllegalArgumentException("the time to wait cannot be negative, but it is " + limit);
         }
-        if (elected.isDone()) {
-            elected = new CompletableFuture<>();
-            awaitElection(elected);
-        }
-        return world.forApplication(tasks.publish(elected));
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        awaitElection(result, world.nanoTime() + TimeUnit.NANOSECONDS.convert(limit));
+        return world.forApplication(result);
     }
 
-    private void awaitElection(CompletableFuture<Void> result) {
+    private void awaitElection(CompletableFuture<Boolean> result, long deadlineNanos) {
         if (isMaster()) {
-            result.complete(null);
+            result.complete(true);
         } else if (supervisor.ended().isDone()) {
             var unused = supervisor
                     .joined()
@@ -119,8 +114,10 @@ public final class MemberQuorum implements LivesetQuorum {
                                     : new LivesetException(
                                             LivesetException.Code.INVALID_LOCALHOST_STATE,
                                             "The member has ended, so this host cannot become master.")));
-        } else {
-            world.schedule(POLL_NANOS, () -> awaitElection(result));
+        } else if (world.nanoTime() - deadlineNanos >= 0) {
+            result.complete(false);
+        } else if (!result.isDone()) {
+            world.schedule(POLL_NANOS, () -> awaitElection(result, deadlineNanos));
         }
     }
 

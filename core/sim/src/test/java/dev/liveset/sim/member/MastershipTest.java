@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application acts as master. The kit also checks all along that no two hosts do, and that each epoch is higher. */
 class MastershipTest {
+    private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
     private final List<Boolean> heard = new ArrayList<>();
     private TestPool pool;
     private TestHost first;
@@ -92,9 +94,11 @@ class MastershipTest {
 
         assertEquals(Optional.empty(), quorum.master());
         assertEquals(Optional.empty(), master());
-        pool.await(CompletableFuture.anyOf(pool.hosts().stream()
-                .map(host -> host.member().quorum().whenMaster())
-                .toArray(CompletableFuture[]::new)));
+        assertEquals(
+                true,
+                pool.await(CompletableFuture.anyOf(pool.hosts().stream()
+                        .map(host -> host.member().quorum().whenMaster(FOREVER))
+                        .toArray(CompletableFuture[]::new))));
         pool.runUntil(() -> heard.size() == 2);
         assertEquals(List.of(true, false), heard);
     }
@@ -114,6 +118,28 @@ class MastershipTest {
         pool.play(fault.formatted(first.name())).runUntil(() -> master().isEmpty());
 
         assertTrue(awaitEpoch() > before);
+    }
+
+    @Test
+    void shouldEndAWaitAtItsLimit() {
+        start();
+        LivesetQuorum standby = other().member().quorum();
+
+        assertTrue(pool.await(quorum.whenMaster(Duration.ZERO)));
+        assertFalse(pool.await(standby.whenMaster(Duration.ZERO)));
+        assertFalse(pool.await(standby.whenMaster(Duration.ofSeconds(5))));
+        assertThrows(IllegalArgumentException.class, () -> standby.whenMaster(Duration.ofSeconds(-1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hang-all-storage for 20", "freeze %s for 30"})
+    void shouldHaveAMasterAfterAFaultOfOneThatAnOperatorHasDisarmed(String fault) {
+        start();
+        pool.play("disarm " + first.name()).runUntil(() -> !first.isArmed());
+
+        pool.play(fault.formatted(first.name())).run(Duration.ofSeconds(90));
+
+        assertTrue(master().isPresent());
     }
 
     @Test
@@ -167,7 +193,7 @@ class MastershipTest {
         assertEquals(OptionalLong.empty(), quorum.epoch());
         assertInstanceOf(
                 LivesetException.class,
-                assertThrows(CompletionException.class, () -> pool.await(quorum.whenMaster()))
+                assertThrows(CompletionException.class, () -> pool.await(quorum.whenMaster(FOREVER)))
                         .getCause());
         assertTrue(awaitEpoch() > before);
         pool.run(Duration.ofSeconds(1));

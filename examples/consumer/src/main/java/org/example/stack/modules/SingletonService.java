@@ -1,6 +1,5 @@
 package org.example.stack.modules;
 
-import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.failover.FailoverPlanner;
@@ -12,11 +11,10 @@ import dev.liveset.quorum.LivesetQuorum;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.statefile.StatefileVdi;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -36,15 +34,15 @@ public final class SingletonService {
         LivesetQuorum quorum = member.quorum();
         quorum.addMasterListener(isMaster -> System.out.println(isMaster ? "service starts" : "service stops"));
         while (true) {
-            quorum.whenMaster().get();
-            // Ask before each piece of work. A real service sends the epoch along, and its database rejects a lower
-            // one.
+            quorum.whenMaster(Duration.ofMinutes(1)).get();
+            // Ask before each piece of work. A real service sends the epoch to its database, which rejects a lower one.
             quorum.epoch().ifPresent(epoch -> System.out.println("working in epoch " + epoch));
             Thread.sleep(1000);
         }
     }
 
     static Member.Builder builder(Path shared, Path own, String self, List<String> hosts) {
+        BiFunction<PoolConfig, Integer, HeartbeatChannel> network = UdpHeartbeatChannel::open;
         Function<String, StatefileVdi> disk = place -> FileStatefileVdi.open(Path.of(place));
         FencingPolicy policy = FencingPolicy.of(PoolConfig.Policy.XENSERVER);
         FailoverPlanner planner = new SearchingPlanner(); // It has work only once vms(...) replaces withoutVms().
@@ -55,14 +53,9 @@ public final class SingletonService {
                 .directory(own)
                 .shadow() // With watchdog(...), a host that drops out is reset too.
                 .withoutVms()
-                .heartbeat(pool -> network(pool, self))
+                .heartbeatChannel(network)
                 .statefiles(disk)
                 .fencingPolicy(policy)
                 .planner(planner);
-    }
-
-    static HeartbeatChannel network(PoolConfig pool, String self) {
-        HostId id = HostId.of(UUID.nameUUIDFromBytes(self.getBytes(StandardCharsets.UTF_8)));
-        return UdpHeartbeatChannel.open(pool, pool.indexOf(id));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.quorum.LivesetQuorum;
+import dev.liveset.runtime.UdpHeartbeatChannel;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -149,7 +150,7 @@ class SingletonServiceTest {
                     .mapToObj(host -> "127.0.0." + host + ":" + args[1])
                     .toList();
             LivesetQuorum quorum = SingletonService.builder(shared, shared.resolve("h" + self), hosts.get(self), hosts)
-                    .heartbeat(pool -> new Cable(SingletonService.network(pool, hosts.get(self))))
+                    .heartbeatChannel((pool, index) -> new Cable(UdpHeartbeatChannel.open(pool, index)))
                     .start()
                     .quorum();
             while (true) {
