@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.PoolConfig.Policy;
 import dev.liveset.agent.step.ReplacementRule;
 import dev.liveset.member.FailoverTime;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;

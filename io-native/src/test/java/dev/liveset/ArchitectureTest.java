@@ -90,7 +90,6 @@ class ArchitectureTest {
             "failover.targets",
             "recovery.drain",
             "recovery.moves",
-            "recovery.runs",
             "recovery.settings",
             "runtime.commands",
             "runtime.files",
@@ -122,12 +121,10 @@ class ArchitectureTest {
             Map.entry(
                     "recovery.drain",
                     Set.of("", "failover", "failover.targets", "recovery", "recovery.settings", "recovery.moves")),
-            Map.entry("recovery.runs", Set.of("", "recovery")),
             Map.entry("recovery.support", Set.of("recovery")),
             Map.entry("recovery.regions", Set.of("", "recovery", "recovery.support", "recovery.moves")),
             Map.entry(
-                    "recovery.local",
-                    Set.of("", "recovery.runs", "recovery", "recovery.support", "recovery.regions", "recovery.moves")),
+                    "recovery.local", Set.of("", "recovery", "recovery.support", "recovery.regions", "recovery.moves")),
             Map.entry(
                     "recovery.master",
                     Set.of(
@@ -183,7 +180,6 @@ class ArchitectureTest {
                     "runtime",
                     and(
                             HOST_BASE,
-                            "recovery.runs",
                             "replay",
                             "runtime.files",
                             "runtime.net",
@@ -207,7 +203,7 @@ class ArchitectureTest {
                             "runtime.commands",
                             "member.lifecycle",
                             "member.support")),
-            Map.entry("member.journal", and(A_HOST, "runtime.net", "member.support")),
+            Map.entry("member.journal", and(A_HOST, "runtime.net", "runtime.support", "member.support")),
             Map.entry("member.join", MEMBER_BASE),
             Map.entry("member.view", and(MEMBER_BASE, "member.supervisor", "member.journal")),
             Map.entry("member.history", and(MEMBER_BASE, "member.supervisor", "member.journal", "member.view")),
@@ -279,10 +275,10 @@ class ArchitectureTest {
                             "io.libvirt.files",
                             "io.libvirt.home",
                             "io.libvirt.checks")),
-            Map.entry("sim.parts", A_HOST),
+            Map.entry("sim.parts", and(A_HOST, "runtime.support")),
             Map.entry(
                     "sim.world",
-                    and(A_HOST, "recovery.runs", "member", "member.support", "recovery.settings", "sim.parts")),
+                    and(A_HOST, "runtime.support", "member", "member.support", "recovery.settings", "sim.parts")),
             Map.entry("sim.faults", Set.of("", "sim.parts")),
             Map.entry("sim.checkers", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults")),
             Map.entry("sim.stories", and(A_HOST, "member", "sim.parts", "sim.world", "sim.faults", "sim.checkers")),
@@ -503,7 +499,9 @@ class ArchitectureTest {
                 violations.addAll(impurities(name, references));
             }
         });
-        assertEquals(Set.of(), violations);
+        // The interface only names the future, which its implementation in the member completes.
+        assertEquals(
+                Set.of("dev.liveset.quorum.LivesetQuorum uses java.util.concurrent.CompletableFuture"), violations);
     }
 
     @Test
@@ -593,14 +591,11 @@ class ArchitectureTest {
                 }
             }
         }
-        // Handing a host over to the daemon's next process, and sizing or formatting a disk, are no commands for the
-        // pool.
+        // Handing a host over to the daemon's next process is no command for the pool, and neither is a limit.
         assertEquals(
                 Set.of(
                         "Handover.java uses dev.liveset.member.support.MemberAccess",
                         "Handover.java uses dev.liveset.internal.ConfigDigest",
-                        "LostStatefile.java uses dev.liveset.codec.formats.StatefileFormat",
-                        "LostStatefile.java uses dev.liveset.codec.formats.StatefileMove",
                         "VmVerbs.java uses dev.liveset.recovery.table.PoolTable"),
                 undocumented);
     }
@@ -613,12 +608,11 @@ class ArchitectureTest {
         forEachClass((name, references) -> {
             if (!packageOf(name).startsWith("sim")
                             && references.texts().stream().anyMatch(command.asPredicate())
-                    || references.methods().contains("dev.liveset.internal.ShellWords.command")
-                    || references.methods().contains("dev.liveset.internal.ShellWords.cited")) {
+                    || references.methods().contains("dev.liveset.internal.ShellWords.command")) {
                 naming.add(name);
             }
         });
-        assertEquals(Set.of("dev.liveset.internal.ShellWords"), naming); // One of its methods calls the other.
+        assertEquals(Set.of(), naming);
     }
 
     /** Returns the classes that use one of the types, other than pure classes, codecs and the format of recordings. */

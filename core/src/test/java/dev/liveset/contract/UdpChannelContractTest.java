@@ -4,7 +4,7 @@ import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.UdpHeartbeatChannel;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;

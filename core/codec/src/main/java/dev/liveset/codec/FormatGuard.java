@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * An optional interface that a {@link dev.liveset.statefile.StatefileVdi} can implement to make formatting safer. It
- * stops {@code StatefileFormat.format} from overwriting a disk that this machine is using for something else, or from
+ * stops {@link StatefileFormat} from overwriting a disk that this machine is using for something else, or from
  * formatting a file whose file system is too full. It also chooses the policy that suits the storage.
  */
 @NullMarked

@@ -13,7 +13,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.formats.StatefileFormat;
+import dev.liveset.codec.StatefileFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -14,7 +14,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.formats.StatefileFormat;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;

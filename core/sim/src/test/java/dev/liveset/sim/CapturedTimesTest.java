@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.SimHost;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;

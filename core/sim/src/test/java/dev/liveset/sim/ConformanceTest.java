@@ -16,7 +16,6 @@ import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.models.Spin;
 import dev.liveset.sim.models.Traces;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.world.SimPool;
 import java.nio.file.Files;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.SimPool;
 import java.util.ArrayList;
 import java.util.List;

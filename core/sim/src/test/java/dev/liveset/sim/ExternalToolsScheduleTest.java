@@ -1,6 +1,5 @@
 package dev.liveset.sim;
 
-import dev.liveset.sim.runs.SimPools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

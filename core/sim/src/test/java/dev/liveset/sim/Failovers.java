@@ -1,7 +1,6 @@
 package dev.liveset.sim;
 
 import dev.liveset.TimingPresets;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.sim.runs.SimPools;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.sim.runs.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,6 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.sim.runs.SimPools;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

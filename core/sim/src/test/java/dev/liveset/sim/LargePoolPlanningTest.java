@@ -3,7 +3,6 @@ package dev.liveset.sim;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.sim.runs.SimPools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,6 @@ import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
-import dev.liveset.sim.runs.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -7,7 +7,6 @@ import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,6 @@ import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.sim.faults.MixedScheduleGenerator;
 import dev.liveset.sim.faults.Schedule;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.PoolComposition;
 import dev.liveset.sim.world.XhadProcess;
 import dev.liveset.sim.xhad.XhadTimings;

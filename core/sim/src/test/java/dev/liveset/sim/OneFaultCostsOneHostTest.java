@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
-import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Timings;
 import dev.liveset.sim.parts.SimRandom;
-import dev.liveset.sim.runs.SimPools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

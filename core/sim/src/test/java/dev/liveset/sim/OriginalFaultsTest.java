@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.codec.formats.PoolCodec;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
-import dev.liveset.sim.runs.SimPools;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;

@@ -9,7 +9,6 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.sim.parts.SimRandom;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.SimHost;
 import java.util.Locale;
 import java.util.function.Function;

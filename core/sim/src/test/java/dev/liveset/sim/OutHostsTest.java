@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.liveset.PoolConfig;
 import dev.liveset.PoolConfig.Policy;
 import dev.liveset.TimingPresets;
-import dev.liveset.sim.runs.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
-import dev.liveset.sim.runs.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -14,7 +14,6 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.VmState;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
-import dev.liveset.sim.runs.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -21,7 +21,6 @@ import dev.liveset.recovery.VmBusyException;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.runtime.VmOrder;
 import dev.liveset.sim.faults.SimAction;
-import dev.liveset.sim.runs.SimPools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

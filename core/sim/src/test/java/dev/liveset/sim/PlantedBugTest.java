@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

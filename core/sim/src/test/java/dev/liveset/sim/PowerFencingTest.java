@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.internal.RuleBranch;
-import dev.liveset.sim.runs.SimPools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.Timeline;
-import dev.liveset.sim.runs.SimPools;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,6 @@ import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
 import dev.liveset.runtime.host.HostBuilder;
 import dev.liveset.sim.checkers.JournalJudge;
-import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

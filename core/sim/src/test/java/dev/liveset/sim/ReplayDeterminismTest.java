@@ -24,7 +24,6 @@ import dev.liveset.sim.faults.Plot;
 import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Timeline;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;

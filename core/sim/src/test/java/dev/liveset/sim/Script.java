@@ -7,7 +7,6 @@ import dev.liveset.sim.faults.Schedule;
 import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Timeline;
 import dev.liveset.sim.runs.ScenarioPreamble;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.stories.FinalCheck;
 import dev.liveset.sim.world.SimPool;

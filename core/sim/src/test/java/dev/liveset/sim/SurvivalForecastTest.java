@@ -9,7 +9,6 @@ import dev.liveset.fencing.SurvivalFacts;
 import dev.liveset.member.Member;
 import dev.liveset.quorum.Connectivity;
 import dev.liveset.quorum.LivesetQuorum;
-import dev.liveset.sim.runs.SimPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

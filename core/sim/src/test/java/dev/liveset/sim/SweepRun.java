@@ -7,7 +7,6 @@ import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.sim.faults.SimAction;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.SimHost;
 import dev.liveset.sim.world.SimPool;

@@ -9,7 +9,6 @@ import dev.liveset.sim.faults.SimAction;
 import dev.liveset.sim.faults.Verb;
 import dev.liveset.sim.parts.SimRandom;
 import dev.liveset.sim.runs.ScenarioPreamble;
-import dev.liveset.sim.runs.SimPools;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

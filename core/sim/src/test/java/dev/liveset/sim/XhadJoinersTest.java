@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import dev.liveset.sim.parts.SimRandom;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.world.SimHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,7 +10,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.checks.Invariants;
 import dev.liveset.agent.watchdog.ReadBack;
 import dev.liveset.internal.PoolState;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
 import dev.liveset.statefile.sections.StatefileSnapshot;

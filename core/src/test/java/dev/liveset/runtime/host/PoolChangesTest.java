@@ -14,7 +14,7 @@ import dev.liveset.codec.formats.PoolUndo;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.internal.PoolSteps;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.liveset.runtime.state.StateDirectory;
 import dev.liveset.runtime.support.BoundedLog;
 import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.StateFiles;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

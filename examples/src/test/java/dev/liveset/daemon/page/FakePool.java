@@ -28,7 +28,7 @@ import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.VmSetting;
 import dev.liveset.runtime.ToldVerdict;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -35,7 +35,7 @@ import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.VmSetting;
 import dev.liveset.runtime.ToldVerdict;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

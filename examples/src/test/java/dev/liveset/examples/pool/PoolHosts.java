@@ -2,7 +2,7 @@ package dev.liveset.examples.pool;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.formats.StatefileFormat;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.xhad.XhadConf;
 import dev.liveset.examples.ToolProcess;
 import dev.liveset.runtime.FileStatefileVdi;

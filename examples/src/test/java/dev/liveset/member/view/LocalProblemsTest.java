@@ -6,7 +6,7 @@ import dev.liveset.VmId;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.table.PoolNews;
 import dev.liveset.recovery.table.PoolTable;
-import dev.liveset.sim.runs.SimPools;
+import dev.liveset.sim.SimPools;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The machine's hardware watchdog, accessed through a device such as {@code /dev/watchdog}. It can be armed only if it
- * passes the checks described in {@code WatchdogProof}. While it is armed, a helper process ({@code watchdog-holder})
+ * passes <a href="{@docRoot}/manual/WATCHDOG.html">its checks</a>. While it is armed, a helper process ({@code watchdog-holder})
  * also keeps the device open, so that a crash of the host process does not close the device, which would restart the
  * timer.
  *

@@ -14,7 +14,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.formats.StatefileFormat;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.io.machine.Libc;
 import dev.liveset.io.machine.PageMemory;
 import java.io.IOException;

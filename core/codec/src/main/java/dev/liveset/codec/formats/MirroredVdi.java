@@ -3,6 +3,7 @@ package dev.liveset.codec.formats;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.region.SlotLayout;

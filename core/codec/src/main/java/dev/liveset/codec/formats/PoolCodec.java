@@ -29,11 +29,11 @@ public final class PoolCodec implements AutoCloseable {
 
     public final PoolIds ids;
     final int self;
-    final GlobalSectionCodec global;
-    final HostSectionCodec section;
-    final AreaHeaderCodec area;
-    final SlotCodec slot;
-    final PoolWordCodec word;
+    public final GlobalSectionCodec global;
+    public final HostSectionCodec section;
+    public final AreaHeaderCodec area;
+    public final SlotCodec slot;
+    public final PoolWordCodec word;
     private final PoolKeys keys;
     private final PacketCodec packet;
     private final CheckedMemory packetMemory;

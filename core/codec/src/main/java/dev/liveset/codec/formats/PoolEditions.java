@@ -163,7 +163,7 @@ public final class PoolEditions {
     }
 
     /** Returns the hosts whose sections are older in this read than in the other one, as a host set. */
-    long behind(PoolEditions other) {
+    public long behind(PoolEditions other) {
         long behind = HostSet.EMPTY;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             behind = compare(host, other) < 0 ? HostSet.with(behind, host) : behind;

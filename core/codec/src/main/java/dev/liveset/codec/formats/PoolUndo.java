@@ -5,6 +5,8 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
+import dev.liveset.codec.StatefileMove;
 import dev.liveset.internal.ConfigDigest;
 import dev.liveset.internal.Edition;
 import dev.liveset.internal.PoolAddresses;

@@ -2,6 +2,7 @@ package dev.liveset.codec.formats;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.region.CallErrorCodec;
 import dev.liveset.codec.region.Geometry;
@@ -28,7 +29,7 @@ import java.util.Optional;
 /**
  * Reads and prepares the regions of the extension area for {@link StatefileStore}. Unlike section I/O, it may allocate.
  */
-final class RegionStore implements AutoCloseable {
+public final class RegionStore implements AutoCloseable {
     private static final int BOTH_SLOTS = 0b11;
     /**
      * A region up to this size is read in one I/O, as the proven failover times assume. Storage splits a longer read
@@ -52,7 +53,7 @@ final class RegionStore implements AutoCloseable {
 
     private Written written;
 
-    RegionStore(PoolCodec codec, StatefileVdi vdi) {
+    public RegionStore(PoolCodec codec, StatefileVdi vdi) {
         this.codec = codec;
         this.vdi = vdi;
     }
@@ -463,7 +464,7 @@ final class RegionStore implements AutoCloseable {
     }
 
     /** Returns the number of VMs that the regions have room for, or 0 if there is no area of this generation. */
-    int maxVms() throws IOException {
+    public int maxVms() throws IOException {
         return codec.ids.strict && findGeometry() ? geometry.maxVms() : 0;
     }
 

@@ -31,7 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Decodes the sections for a {@link StatefileDump}. */
-final class SectionDump {
+public final class SectionDump {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
     private static final String NO_ID = "0".repeat(DiskId.ASCII_BYTES);
 
@@ -44,7 +44,7 @@ final class SectionDump {
     private final Trailer trailer;
     private final boolean checksSignatures;
 
-    SectionDump(StatefileVdi image, PoolKeys keys, CheckedMemory memory) {
+    public SectionDump(StatefileVdi image, PoolKeys keys, CheckedMemory memory) {
         this.memory = memory;
         for (int place = 0; place <= HostSet.MAX_HOSTS; place++) {
             trouble[place] = read(image, place);
@@ -77,11 +77,11 @@ final class SectionDump {
     }
 
     /** Returns the generation and host ids found in the image. */
-    PoolIds ids() {
+    public PoolIds ids() {
         return ids;
     }
 
-    void addTo(List<StatefileDump.Part> parts) {
+    public void addTo(List<StatefileDump.Part> parts) {
         parts.add(
                 trouble[0] == null
                         ? new StatefileDump.Part("global", 0, judgeGlobal(), globalFields())

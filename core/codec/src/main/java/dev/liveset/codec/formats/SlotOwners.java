@@ -2,6 +2,7 @@ package dev.liveset.codec.formats;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.bytes.PoolIds;
 import dev.liveset.codec.region.Geometry;

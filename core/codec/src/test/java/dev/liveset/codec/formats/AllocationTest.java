@@ -6,6 +6,7 @@ import dev.liveset.AllocatedBytes;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.Randoms;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.statefile.sections.HostSection;

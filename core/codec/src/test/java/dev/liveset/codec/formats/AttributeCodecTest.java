@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.packet.CommandLayout;
 import dev.liveset.codec.region.AttributeCodec;

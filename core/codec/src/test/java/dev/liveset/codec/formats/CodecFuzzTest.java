@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.liveset.codec.Fields;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.bytes.BufferMemory;
 import dev.liveset.codec.bytes.CheckedMemory;

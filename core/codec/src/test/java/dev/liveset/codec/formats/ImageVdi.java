@@ -2,6 +2,7 @@ package dev.liveset.codec.formats;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ public final class ImageVdi implements StatefileVdi {
     long bytesRead;
     public int writes;
 
-    ImageVdi(byte[] bytes) {
+    public ImageVdi(byte[] bytes) {
         this.bytes = bytes;
     }
 
@@ -74,11 +75,11 @@ public final class ImageVdi implements StatefileVdi {
         }
     }
 
-    void putInt(int offset, int value) {
+    public void putInt(int offset, int value) {
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(offset, value);
     }
 
-    int getInt(int offset) {
+    public int getInt(int offset) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt(offset);
     }
 

@@ -10,6 +10,7 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.internal.Edition;
 import dev.liveset.recovery.table.RegionKind;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileMove;
 import dev.liveset.internal.Edition;
 import dev.liveset.statefile.sections.HostSection;
 import dev.liveset.statefile.sections.PoolWord;

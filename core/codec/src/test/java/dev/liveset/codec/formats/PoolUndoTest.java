@@ -12,6 +12,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.internal.PoolSteps;
 import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.statefile.sections.HostSection;

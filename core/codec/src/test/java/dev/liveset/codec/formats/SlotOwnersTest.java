@@ -8,6 +8,7 @@ import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.recovery.table.Manifest;

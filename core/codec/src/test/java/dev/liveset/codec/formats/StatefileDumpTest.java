@@ -11,6 +11,7 @@ import dev.liveset.codec.Captures;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.Randoms;
 import dev.liveset.codec.Samples;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.bytes.PoolIds;

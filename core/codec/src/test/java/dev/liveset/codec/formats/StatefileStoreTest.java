@@ -12,6 +12,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.Fields;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.Randoms;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.internal.PoolState;

@@ -3,7 +3,7 @@ package dev.liveset.runtime.host;
 import dev.liveset.agent.step.Effect;
 import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.fencing.Verdict;
-import dev.liveset.recovery.runs.RunNews;
+import dev.liveset.recovery.table.RunNews;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.calls.ListenerThread;
 import dev.liveset.runtime.verdicts.EventLog;

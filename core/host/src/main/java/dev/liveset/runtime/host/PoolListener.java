@@ -1,7 +1,7 @@
 package dev.liveset.runtime.host;
 
 import dev.liveset.agent.step.PoolEvent;
-import dev.liveset.recovery.runs.RunNews;
+import dev.liveset.recovery.table.RunNews;
 
 /**
  * Receives events from the pool. Events are delivered in order, one at a time, on a dedicated thread.

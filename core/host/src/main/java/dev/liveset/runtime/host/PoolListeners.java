@@ -1,7 +1,7 @@
 package dev.liveset.runtime.host;
 
 import dev.liveset.agent.step.PoolEvent;
-import dev.liveset.recovery.runs.RunNews;
+import dev.liveset.recovery.table.RunNews;
 import java.util.List;
 import java.util.function.Consumer;
 

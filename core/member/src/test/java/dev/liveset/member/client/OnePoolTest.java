@@ -11,7 +11,7 @@ import dev.liveset.Reason;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.FormatGuard;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.formats.StatefileFormat;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.member.ConnectionState;
 import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;

@@ -8,7 +8,6 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
-import dev.liveset.recovery.runs.RunNews;
 import dev.liveset.recovery.table.CommandPacket;
 import dev.liveset.recovery.table.LastWords;
 import dev.liveset.recovery.table.Manifest;
@@ -16,6 +15,7 @@ import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.Probe;
 import dev.liveset.recovery.table.RegionKind;
+import dev.liveset.recovery.table.RunNews;
 import dev.liveset.statefile.sections.HostSection;
 
 /**

@@ -10,7 +10,6 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
-import dev.liveset.recovery.runs.RunNews;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.PoolNews;
@@ -19,6 +18,7 @@ import dev.liveset.recovery.table.Probe;
 import dev.liveset.recovery.table.RecoveryActions;
 import dev.liveset.recovery.table.RecoveryView;
 import dev.liveset.recovery.table.RegionKind;
+import dev.liveset.recovery.table.RunNews;
 import java.util.List;
 
 /**

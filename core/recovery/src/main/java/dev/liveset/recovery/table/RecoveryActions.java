@@ -5,7 +5,6 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
-import dev.liveset.recovery.runs.RunNews;
 
 /**
  * The actions that a {@link VmRecovery} can ask the host to perform. The host performs them in the order requested.

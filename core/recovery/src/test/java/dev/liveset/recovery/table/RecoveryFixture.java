@@ -10,7 +10,6 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.recovery.moves.AutoMoves;
-import dev.liveset.recovery.runs.RunNews;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

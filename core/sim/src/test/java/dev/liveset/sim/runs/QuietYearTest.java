@@ -3,6 +3,7 @@ package dev.liveset.sim.runs;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.sim.RunReport;
+import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.Simulation;
 import dev.liveset.sim.YearPicture;

@@ -7,6 +7,7 @@ import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.sim.Campaign;
 import dev.liveset.sim.RunReport;
+import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.Simulation;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
+import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.Simulation;
-import dev.liveset.sim.runs.SimPools;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

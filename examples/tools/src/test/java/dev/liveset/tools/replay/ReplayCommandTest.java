@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.replay.HostRecorder;
+import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.Timeline;
-import dev.liveset.sim.runs.SimPools;
 import dev.liveset.sim.stories.ActionRunner;
 import dev.liveset.sim.world.SimPool;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
-import dev.liveset.codec.formats.StatefileFormat;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.KeyOption;
 import dev.liveset.daemon.config.PoolFile;

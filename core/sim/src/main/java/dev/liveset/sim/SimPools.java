@@ -1,4 +1,4 @@
-package dev.liveset.sim.runs;
+package dev.liveset.sim;
 
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /** Ready-made pool configurations for simulations. Their hosts are named {@code h1}, {@code h2}, and so on. */
+@NullMarked
 public final class SimPools {
     private SimPools() {}
 

@@ -1,8 +1,7 @@
-package dev.liveset.recovery.runs;
+package dev.liveset.recovery.table;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
-import dev.liveset.recovery.table.PoolTable;
 
 /**
  * Something that this host has done with a VM, or has seen it do. Only the journal gets it.

@@ -1,16 +1,10 @@
-package dev.liveset.sim.runs;
+package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.liveset.Timings;
-import dev.liveset.sim.Campaign;
-import dev.liveset.sim.PlantedBug;
-import dev.liveset.sim.RunReport;
-import dev.liveset.sim.SimSettings;
-import dev.liveset.sim.Simulation;
-import dev.liveset.sim.Violation;
 import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.ArrayList;
