@@ -276,6 +276,7 @@ class ArchitectureTest {
                             "io.libvirt.home",
                             "io.libvirt.checks")),
             Map.entry("sim.parts", and(A_HOST, "runtime.support")),
+            Map.entry("sim.replay", and(PROTOCOL_AND_CODEC, "replay")),
             Map.entry(
                     "sim.world",
                     and(A_HOST, "runtime.support", "member", "member.support", "recovery.settings", "sim.parts")),
@@ -619,7 +620,7 @@ class ArchitectureTest {
     private static Set<String> impureUsersOf(String... types) throws Exception {
         Set<String> users = new TreeSet<>();
         forEachClass((name, references) -> {
-            if (!and(PURE, "codec", "replay").contains(packageOf(name))
+            if (!and(PURE, "codec", "replay", "sim.replay").contains(packageOf(name))
                     && Stream.of(types).anyMatch(references.classes()::contains)) {
                 users.add(name.substring(BASE.length() + 1));
             }

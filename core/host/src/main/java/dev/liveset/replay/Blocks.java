@@ -13,7 +13,7 @@ import java.util.zip.Inflater;
  * Reads and writes the blocks of a recording. A block is compressed data with a header that reveals an incomplete write
  * (FORMATS.md, "Recordings").
  */
-final class Blocks implements AutoCloseable {
+public final class Blocks implements AutoCloseable {
     private static final int MAGIC = 'l' | 'v' << 8 | 'b' << 16 | 'k' << 24;
     private static final int HEAD_BYTES = 16;
     private static final int MOST_BYTES = 256 << 20;
@@ -48,7 +48,7 @@ final class Blocks implements AutoCloseable {
     }
 
     /** Returns the file's next block, or null if it is missing or incomplete. */
-    static ByteBuffer read(ByteBuffer file) {
+    public static ByteBuffer read(ByteBuffer file) {
         if (file.remaining() < HEAD_BYTES) {
             return null;
         }

@@ -4,7 +4,7 @@ package dev.liveset.replay;
  * Writes or reads the fields of an object. Each call takes a field's current value and returns the value to store, so
  * one list of fields works in both directions.
  */
-interface FieldCodec {
+public interface FieldCodec {
     int next(int now);
 
     long next(long now);

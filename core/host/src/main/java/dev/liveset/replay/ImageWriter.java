@@ -26,13 +26,13 @@ import java.util.TreeSet;
 
 /**
  * Serializes an object and everything reachable from it (FORMATS.md, "Recordings"). It is designed for an agent's
- * state, which is data, collections and a few lambdas. {@link ImageReader} reads the result.
+ * state, which is data, collections and a few lambdas. The simulator's {@code ImageReader} reads the result.
  */
-final class ImageWriter {
-    static final Set<Class<?>> COLLECTIONS =
+public final class ImageWriter {
+    public static final Set<Class<?>> COLLECTIONS =
             Set.of(ArrayList.class, ArrayDeque.class, HashSet.class, LinkedHashSet.class, TreeSet.class);
 
-    static final Set<Class<?>> MAPS = Set.of(HashMap.class, LinkedHashMap.class, TreeMap.class);
+    public static final Set<Class<?>> MAPS = Set.of(HashMap.class, LinkedHashMap.class, TreeMap.class);
 
     private static final int SMALL = 1024;
 
@@ -252,7 +252,7 @@ final class ImageWriter {
         Integer before = types.putIfAbsent(type, types.size());
         room(Integer.BYTES).putInt(before == null ? types.size() - 1 : before);
         if (before == null) {
-            text(StoredShapes.name(type));
+            text(StoredNames.of(type));
             room(Integer.BYTES)
                     .putInt(
                             ClassShape.isOurs(type) && !type.isEnum()

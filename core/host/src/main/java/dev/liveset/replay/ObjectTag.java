@@ -1,7 +1,7 @@
 package dev.liveset.replay;
 
 /** The tag that starts each object in an image. The ordinal is the byte that is stored. */
-enum ObjectTag {
+public enum ObjectTag {
     NOTHING,
     /** The number of an object that appeared earlier. */
     AGAIN,
@@ -42,7 +42,7 @@ enum ObjectTag {
 
     private static final ObjectTag[] ALL = values();
 
-    static ObjectTag of(byte number) {
+    public static ObjectTag of(byte number) {
         if (number < 0 || number >= ALL.length) {
             throw new IllegalStateException("no object begins with " + number);
         }

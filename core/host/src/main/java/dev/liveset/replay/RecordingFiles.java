@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  * incarnation and of each of the two before it, so the files that explain a reset survive the reset. Restarts and
  * changes of the pool cut files short, so it also keeps as many older files as are needed to cover ten minutes.
  */
-final class RecordingFiles implements AutoCloseable {
+public final class RecordingFiles implements AutoCloseable {
     /** {@code lvrecord}, and the version of the format. */
-    static final long MAGIC = 0x6472_6F63_6572_766CL;
+    public static final long MAGIC = 0x6472_6F63_6572_766CL;
 
-    static final int VERSION = 2;
-    static final int HEAD_BYTES = 16;
+    public static final int VERSION = 2;
+    public static final int HEAD_BYTES = 16;
 
     private static final int FILES_OF_A_LIFE = 3;
     private static final int LIVES = 3;
@@ -43,7 +43,7 @@ final class RecordingFiles implements AutoCloseable {
     private static final Pattern NAME = Pattern.compile("recording-([0-9]{1,18})-([0-9]{1,9})\\.lvr");
 
     /** A file, with the incarnation and file number from its name. */
-    record Named(Path path, long start, int number) {
+    public record Named(Path path, long start, int number) {
         static final Comparator<Named> BY_TIME =
                 Comparator.comparingLong(Named::start).thenComparingInt(Named::number);
     }
@@ -62,7 +62,7 @@ final class RecordingFiles implements AutoCloseable {
     }
 
     /** Returns all recordings in a directory, oldest first. */
-    static List<Named> in(Path directory) throws IOException {
+    public static List<Named> in(Path directory) throws IOException {
         List<Named> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
             files.forEach(path -> {

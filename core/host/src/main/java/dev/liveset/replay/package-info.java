@@ -1,5 +1,5 @@
 /**
- * Recordings of a host's input, from which {@code liveset replay} plays its decisions again. FORMATS.md describes the
+ * Writes the recordings of a host's input, from which {@code liveset replay} plays its decisions again. FORMATS.md describes the
  * files.
  */
 package dev.liveset.replay;

@@ -20,10 +20,12 @@ class RecordingFilesTest {
     void shouldKeepWhatTheAgentBeforeHasRecordedOfTheSameLife() throws Exception {
         begin(7);
         begin(7);
-        assertEquals(2, Recording.ofLastLife(directory).size());
         begin(8);
-        assertEquals(1, Recording.ofLastLife(directory).size());
-        assertEquals(3, RecordingFiles.in(directory).size());
+        assertEquals(
+                List.of(7L, 7L, 8L),
+                RecordingFiles.in(directory).stream()
+                        .map(RecordingFiles.Named::start)
+                        .toList());
     }
 
     private List<Path> files() throws IOException {

@@ -11,7 +11,7 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.examples.CommandRun;
 import dev.liveset.examples.PoolOfOne;
 import dev.liveset.examples.ToolProcess;
-import dev.liveset.replay.Recording;
+import dev.liveset.sim.replay.Recording;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

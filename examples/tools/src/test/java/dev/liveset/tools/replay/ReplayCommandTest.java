@@ -31,7 +31,7 @@ import picocli.CommandLine;
 
 class ReplayCommandTest {
     /** State directories that release 0.1.0 wrote. */
-    private static final Path RELEASED = Path.of("../../core/host/src/test/resources/dev/liveset/replay/0.1.0");
+    private static final Path RELEASED = Path.of("../../core/sim/src/test/resources/dev/liveset/replay/0.1.0");
 
     @TempDir
     private Path directory;

@@ -1,5 +1,8 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
+import dev.liveset.replay.ClassShape;
+import dev.liveset.replay.ImageWriter;
+import dev.liveset.replay.ObjectTag;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;

@@ -1,4 +1,4 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;

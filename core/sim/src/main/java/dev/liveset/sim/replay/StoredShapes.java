@@ -1,54 +1,30 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
-import dev.liveset.Generation;
-import dev.liveset.HostConfig;
-import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
-import dev.liveset.StatefilePlace;
-import dev.liveset.TimingProof;
-import dev.liveset.Timings;
-import dev.liveset.VmId;
-import dev.liveset.agent.HealthSettings;
 import dev.liveset.agent.step.AgentConfig;
-import dev.liveset.agent.step.ChangeInput;
-import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.FateLink;
-import dev.liveset.agent.step.Fates;
 import dev.liveset.agent.step.LifeNote;
 import dev.liveset.agent.step.OutageFacts;
-import dev.liveset.fencing.PowerReport;
-import dev.liveset.heartbeat.messages.DiskMessage;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
-import dev.liveset.internal.Edition;
-import dev.liveset.internal.PoolState;
-import dev.liveset.internal.TimingRelation;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
-import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.table.Answer;
-import dev.liveset.recovery.table.CallOutcome;
 import dev.liveset.recovery.table.Claim;
-import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.CommandPacket;
-import dev.liveset.recovery.table.ConfirmedDead;
 import dev.liveset.recovery.table.HighWaterMark;
-import dev.liveset.recovery.table.LastWords;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.MonitoringSettings;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
-import dev.liveset.recovery.table.Probe;
 import dev.liveset.recovery.table.RecoverySettings;
-import dev.liveset.recovery.table.RegionKind;
-import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.recovery.table.VmSetting;
-import dev.liveset.statefile.sections.BootRecord;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.replay.ClassShape;
+import dev.liveset.replay.Opening;
+import dev.liveset.replay.StoredNames;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,47 +33,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of the classes in events and in an {@link Opening}: the names under which recordings know them, and what
- * earlier releases stored instead. A stored name never changes, so a class that is listed here may move to any package.
- * The agent's private state is not covered. See FORMATS.md, "Recordings from earlier releases".
+ * The table of what earlier releases stored instead of the classes in {@link StoredNames}. See FORMATS.md, "Recordings
+ * from earlier releases".
  */
 final class StoredShapes {
-    private static final Map<Class<?>, String> NAMES = new HashMap<>();
-    /** The classes that a stored name can stand for, in the order of their rows. */
+    private static final Map<Class<?>, String> FORMER_NAMES = new HashMap<>();
+    /** The classes that a stored name can stand for, today's first. */
     private static final Map<String, List<Class<?>>> CLASSES = new HashMap<>();
 
-    private static final Map<Field, String> FIELD_NAMES = new HashMap<>();
     private static final Map<Class<?>, Map<Field, Object>> ADDED = new HashMap<>();
 
     static {
-        // The stored package of each class. A nested class follows its outer class.
-        in("", Edition.class, Generation.class, HostConfig.class, HostId.class, PoolConfig.class, PoolState.class);
-        in("", Reason.class, StatefilePlace.class, TimingProof.class, TimingRelation.class, Timings.class, VmId.class);
-        in(
-                "",
-                field(TimingProof.class, "bounds").getType(),
-                field(Timings.class, "values").getType());
-        in("agent.", AgentConfig.class, ChangeInput.class, Command.class, Event.class, FateLink.class, Fates.class);
-        in("agent.", HealthSettings.class, LifeNote.class, OutageFacts.class);
-        in("fencing.", PowerReport.class);
-        in("heartbeat.", DiskMessage.class, HeartbeatMessage.class);
-        in("recovery.", Answer.class, Attributes.class, CallOutcome.class, Claim.class, ClaimState.class);
-        in("recovery.", CommandPacket.class, ConfirmedDead.class, HighWaterMark.class, LastWords.class, Manifest.class);
-        in("recovery.", MonitoringSettings.class, Permit.class, PoolCommand.class, PoolIntent.class, PoolTable.class);
-        in("recovery.", Probe.class, RecoverySettings.class, RegionKind.class, RegionStatus.class, VmRecord.class);
-        in("recovery.", VmSetting.class, VmSight.class, VmState.class);
-        in("replay.", Opening.class);
-        in("statefile.", BootRecord.class, PoolWord.class);
+        for (Class<?> type : StoredNames.listed()) {
+            CLASSES.put(StoredNames.of(type), new ArrayList<>(List.of(type)));
+        }
 
         // The classes that have been replaced by others.
-        named(FormerMessages.CommandGiven.class, "agent.Event$CommandGiven");
-        named(FormerMessages.HealthChecked.class, "agent.Event$HealthChecked");
-        named(FormerMessages.VmStarted.class, "agent.Event$VmStarted");
-        named(FormerMessages.DefineVm.class, "recovery.PoolCommand$DefineVm");
-        named(FormerMessages.Mode.class, "recovery.PoolCommand$DefineVm$Mode");
-        named(FormerMessages.Scope.class, "recovery.PoolCommand$Scope");
-        named(FormerMessages.ShutdownVm.class, "recovery.PoolCommand$ShutdownVm");
-        named(FormerMessages.StartVm.class, "recovery.PoolCommand$StartVm");
+        replaced(FormerMessages.CommandGiven.class, "agent.Event$CommandGiven");
+        replaced(FormerMessages.HealthChecked.class, "agent.Event$HealthChecked");
+        replaced(FormerMessages.VmStarted.class, "agent.Event$VmStarted");
+        replaced(FormerMessages.DefineVm.class, "recovery.PoolCommand$DefineVm");
+        replaced(FormerMessages.Mode.class, "recovery.PoolCommand$DefineVm$Mode");
+        replaced(FormerMessages.Scope.class, "recovery.PoolCommand$Scope");
+        replaced(FormerMessages.ShutdownVm.class, "recovery.PoolCommand$ShutdownVm");
+        replaced(FormerMessages.StartVm.class, "recovery.PoolCommand$StartVm");
 
         // The fields that were added after 0.1.0, oldest first, each with its value where a recording lacks it.
         added(Answer.class, "obstacle", Answer.Obstacle.NONE);
@@ -157,16 +116,6 @@ final class StoredShapes {
 
     private StoredShapes() {}
 
-    /** Returns the name under which images know a class. */
-    static String name(Class<?> type) {
-        String element = NAMES.get(type.getComponentType());
-        return element == null ? NAMES.getOrDefault(type, type.getName()) : "[L" + element + ";";
-    }
-
-    static String name(Field field) {
-        return FIELD_NAMES.getOrDefault(field, field.getName());
-    }
-
     /** Returns the classes that a stored name can stand for. The list is empty if the table does not have the name. */
     static List<Class<?>> classes(String name) {
         return CLASSES.getOrDefault(name, List.of());
@@ -174,19 +123,28 @@ final class StoredShapes {
 
     /** Returns the shape of the class that has the given fingerprint, or null if it never had one. */
     static Shape shape(Class<?> type, int print) {
-        if (!ClassShape.isOurs(type) || type.isEnum() || ClassShape.of(type).print() == print) {
+        if (!ClassShape.isOurs(type) || type.isEnum() || print(type) == print) {
             return new Shape(type, Map.of());
         }
         Map<Field, Object> missing = new LinkedHashMap<>(ADDED.getOrDefault(type, Map.of()));
         while (!missing.isEmpty()) {
             List<Field> fields = new ArrayList<>(ClassShape.of(type).fields());
             fields.removeAll(missing.keySet());
-            if (ClassShape.print(fields) == print) {
+            if (print(fields) == print) {
                 return new Shape(type, missing);
             }
             missing.remove(missing.keySet().iterator().next());
         }
         return null;
+    }
+
+    private static int print(Class<?> type) {
+        ClassShape shape = ClassShape.of(type);
+        return FORMER_NAMES.containsKey(type) ? print(shape.fields()) : shape.print();
+    }
+
+    private static int print(List<Field> fields) {
+        return ClassShape.print(fields, type -> FORMER_NAMES.getOrDefault(type, StoredNames.of(type)));
     }
 
     /** Returns what an object of an older shape is today. */
@@ -197,28 +155,13 @@ final class StoredShapes {
         return older instanceof PoolConfig pool ? pool.withEdition(pool.edition()) : older;
     }
 
-    private static void in(String prefix, Class<?>... types) {
-        for (Class<?> type : types) {
-            named(type, prefix + type.getSimpleName());
-        }
-    }
-
-    private static void named(Class<?> type, String name) {
-        NAMES.put(type, ClassShape.OURS + name);
+    private static void replaced(Class<?> type, String name) {
+        FORMER_NAMES.put(type, ClassShape.OURS + name);
         CLASSES.computeIfAbsent(ClassShape.OURS + name, key -> new ArrayList<>())
                 .add(type);
-        in(name + "$", type.getDeclaredClasses());
     }
 
     private static void added(Class<?> type, String field, Object value) {
-        ADDED.computeIfAbsent(type, key -> new LinkedHashMap<>()).put(field(type, field), value);
-    }
-
-    private static Field field(Class<?> type, String name) {
-        try {
-            return type.getDeclaredField(name);
-        } catch (NoSuchFieldException e) {
-            throw new IllegalStateException(e);
-        }
+        ADDED.computeIfAbsent(type, key -> new LinkedHashMap<>()).put(ClassShape.field(type, field), value);
     }
 }

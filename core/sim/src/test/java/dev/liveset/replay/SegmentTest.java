@@ -20,6 +20,7 @@ import dev.liveset.recovery.table.CallOutcome;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
+import dev.liveset.sim.replay.SegmentReader;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
 import dev.liveset.statefile.sections.StatefileSnapshot;

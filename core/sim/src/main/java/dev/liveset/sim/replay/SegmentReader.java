@@ -1,8 +1,12 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.step.Event;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
+import dev.liveset.replay.DecisionDigest;
+import dev.liveset.replay.FieldCodec;
+import dev.liveset.replay.InputFields;
+import dev.liveset.replay.Segment;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** Reads the steps of a {@link Segment} in order. Invalid data causes a {@link RuntimeException}. */
-final class SegmentReader implements FieldCodec {
+public final class SegmentReader implements FieldCodec {
     private static final int KIND_MASK = (1 << Segment.KIND_BITS) - 1;
 
     private final int hosts;
@@ -22,13 +26,13 @@ final class SegmentReader implements FieldCodec {
     private long beganNanos;
     private long nowNanos;
 
-    SegmentReader(int hosts, ByteBuffer bytes) {
+    public SegmentReader(int hosts, ByteBuffer bytes) {
         this.hosts = hosts;
         this.bytes = bytes;
     }
 
     /** Returns the next event, valid until the next call, or null at the end. */
-    Event next() {
+    public Event next() {
         if (!bytes.hasRemaining()) {
             return null;
         }
@@ -81,17 +85,17 @@ final class SegmentReader implements FieldCodec {
     }
 
     /** Returns the time of the step that handled the last event, on the host's clock. */
-    long nowNanos() {
+    public long nowNanos() {
         return nowNanos;
     }
 
     /** Returns the {@link DecisionDigest} of that step's effects. */
-    int decisions() {
+    public int decisions() {
         return decisions;
     }
 
     /** Returns whether the segment has no more events. */
-    boolean isOver() {
+    public boolean isOver() {
         return !bytes.hasRemaining();
     }
 

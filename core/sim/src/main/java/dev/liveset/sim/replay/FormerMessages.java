@@ -1,4 +1,4 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.step.ChangeInput;

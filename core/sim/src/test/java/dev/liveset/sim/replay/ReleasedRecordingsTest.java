@@ -1,4 +1,4 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;

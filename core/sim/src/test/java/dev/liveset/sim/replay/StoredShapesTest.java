@@ -1,4 +1,4 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +10,9 @@ import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.LastWords;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.replay.ClassShape;
+import dev.liveset.replay.Opening;
+import dev.liveset.replay.StoredNames;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -57,8 +60,8 @@ class StoredShapesTest {
         List<List<String>> lines = lines();
         List<String> unlisted = new ArrayList<>();
         for (Class<?> type : stored) {
-            assertTrue(StoredShapes.classes(StoredShapes.name(type)).contains(type), type + " needs a row");
-            String name = StoredShapes.name(type).substring(ClassShape.OURS.length());
+            assertTrue(StoredShapes.classes(StoredNames.of(type)).contains(type), type + " needs a row");
+            String name = StoredNames.of(type).substring(ClassShape.OURS.length());
             String print =
                     "%08x".formatted(type.isEnum() ? 0 : ClassShape.of(type).print());
             if (!type.isInterface()
@@ -74,8 +77,7 @@ class StoredShapesTest {
         assertThrows(
                 ImageReader.OtherReleaseException.class,
                 () -> ImageReader.shape(
-                        StoredShapes.name(Claim.class),
-                        ClassShape.of(Claim.class).print() + 1));
+                        StoredNames.of(Claim.class), ClassShape.of(Claim.class).print() + 1));
     }
 
     private static List<List<String>> lines() throws IOException {

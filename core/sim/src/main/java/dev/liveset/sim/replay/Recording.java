@@ -1,4 +1,4 @@
-package dev.liveset.replay;
+package dev.liveset.sim.replay;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
@@ -10,6 +10,10 @@ import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.recovery.table.LivesetOnlyRecovery;
 import dev.liveset.recovery.table.TableRecovery;
 import dev.liveset.recovery.table.VmRecovery;
+import dev.liveset.replay.Blocks;
+import dev.liveset.replay.DecisionDigest;
+import dev.liveset.replay.Opening;
+import dev.liveset.replay.RecordingFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
