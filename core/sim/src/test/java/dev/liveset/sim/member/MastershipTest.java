@@ -169,6 +169,16 @@ class MastershipTest {
     }
 
     @Test
+    void shouldRaiseTheEpochWhenALostStatefileIsReplaced() {
+        start();
+        long before = awaitEpoch();
+
+        pool.play("lose-statefile for 60").runUntil(() -> heard.contains(false));
+
+        assertTrue(awaitEpoch() > before);
+    }
+
+    @Test
     void shouldRaiseTheEpochOnANewStatefile() {
         start();
         long before = awaitEpoch();

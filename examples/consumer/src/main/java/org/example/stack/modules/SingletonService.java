@@ -32,7 +32,7 @@ public final class SingletonService {
                 builder(Path.of(args[0]), Path.of(args[1]), args[2], hosts).start();
 
         LivesetQuorum quorum = member.quorum();
-        quorum.addMasterListener(isMaster -> System.out.println(isMaster ? "service starts" : "service stops"));
+        quorum.addMasterListener(isMaster -> System.out.println(isMaster ? "elected" : "no longer master"));
         while (true) {
             quorum.whenMaster(Duration.ofMinutes(1)).get();
             // Ask before each piece of work. A real service sends the epoch to its database, which rejects a lower one.
