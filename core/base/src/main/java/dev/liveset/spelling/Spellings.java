@@ -17,6 +17,9 @@ public final class Spellings {
     private static final Pattern AMOUNT =
             Pattern.compile("(?![1-9]\\d{0,2}[.,]\\d{3}(?!\\d))(\\d{1,10}(?:[.,]\\d{1,9})?)[\\s\\p{Z}]*([a-z]*)");
 
+    /** Unlike a point or a comma, a space or an apostrophe between digits can only group the thousands. */
+    private static final Pattern GROUPING = Pattern.compile("(?<=\\d)[\\p{Z}'’](?=\\d{3}(?!\\d))");
+
     /** Memory comes in powers of two, so GB means GiB. */
     private static final Map<String, Long> MIB = Map.of("(m|mb|mib)?", 1L, "g|gb|gib", 1L << 10, "t|tb|tib", 1L << 20);
 
@@ -52,7 +55,8 @@ public final class Spellings {
     }
 
     private static Optional<Long> amount(String text, Map<String, Long> units) {
-        Matcher amount = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
+        Matcher amount =
+                AMOUNT.matcher(GROUPING.matcher(text.strip()).replaceAll("").toLowerCase(Locale.ROOT));
         return units.entrySet().stream()
                 .filter(unit -> amount.matches() && amount.group(2).matches(unit.getKey()))
                 .map(unit ->
