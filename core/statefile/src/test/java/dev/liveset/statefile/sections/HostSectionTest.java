@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ class HostSectionTest {
                 BootHistory.class,
                 new BootHistory(1, 1, BootHistory.Status.ARMED, List.of()));
         for (Field field : HostSection.class.getFields()) {
+            if (Modifier.isStatic(field.getModifiers())) {
+                continue;
+            }
             if (field.get(section) instanceof int[] ages) {
                 Arrays.fill(ages, 7);
             } else {
