@@ -419,7 +419,7 @@ class ArchitectureTest {
             "jdk.jfr.",
             Set.of("runtime"));
 
-    /** What puts rules together or applies one to each host or VM, and two released functions that are given the counter. */
+    /** What puts rules together or applies one to each host or VM, and two functions that are given the counter. */
     private static final Set<String> COUNTING = Set.of(
             "HostAgent",
             "EvictionNotice",

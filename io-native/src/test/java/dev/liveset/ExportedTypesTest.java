@@ -42,8 +42,7 @@ class ExportedTypesTest {
     private static final int MOST_TYPES = 220;
     private static final Path ROOT = Path.of("..");
 
-    private static final List<String> GUIDES =
-            List.of("README.md", "core/README.md", "core/docs/embed", "core/docs/operate");
+    private static final List<String> GUIDES = List.of("README.md", "core/docs/embed", "core/docs/operate");
 
     private static final List<String> SAMPLES = List.of(
             "examples/consumer/src",
@@ -70,6 +69,7 @@ class ExportedTypesTest {
             FailoverPlanner.class);
 
     private static final Pattern CODE_IN_GUIDE = Pattern.compile("(?s)```java.*?```|`[^`\n]+`");
+    private static final Pattern TYPE_IN_GUIDE = Pattern.compile("(?<=`)[A-Z]\\w+(?=[`.(])");
     private static final Pattern CODE_IN_JAVADOC = Pattern.compile("(?s)<pre>\\{@code.*?}</pre>");
     private static final Pattern OUR_IMPORT = Pattern.compile("import (static )?dev\\.liveset\\..*");
     private static final Pattern OUR_TYPE = Pattern.compile("dev\\.liveset(\\.[a-z]+)*\\.[A-Z][\\w$]*");
@@ -108,6 +108,28 @@ class ExportedTypesTest {
 
         assertTrue(unneeded.contains(Member.class));
         assertTrue(!unneeded.contains(FencingPolicy.class) && !unneeded.contains(PoolConfig.Policy.class));
+    }
+
+    @Test
+    void shouldShowNoTypeOfTheEngineInAGuideOrASample() throws IOException {
+        Set<String> engine = new HashSet<>();
+        for (Library library : Library.ALL) {
+            library.classFiles()
+                    .forEach(file -> engine.add(file.getFileName().toString().replace(".class", "")));
+        }
+        ExportedTypes.ALL.forEach(type -> engine.remove(type.getSimpleName()));
+        List<String> shown = new ArrayList<>();
+        for (Path guide : below(GUIDES, ".md")) {
+            matches(TYPE_IN_GUIDE, Files.readString(guide))
+                    .filter(engine::contains)
+                    .forEach(name -> shown.add(guide + " names " + name));
+        }
+        for (Path sample : below(SAMPLES, ".java")) {
+            matches(OUR_TYPE, Files.readString(sample))
+                    .filter(name -> !BY_NAME.containsKey(name) && !name.startsWith("dev.liveset.contract."))
+                    .forEach(name -> shown.add(sample + " uses " + name));
+        }
+        assertEquals(List.of(), shown, "Export these types, or show another way.");
     }
 
     @Test

@@ -40,6 +40,10 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 class ReleasedProgramsIT {
     private static final String MANUAL = "src/test/java/dev/liveset/examples/manual/";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
+    private static final String MODULE_PATH = Arrays.stream(CLASS_PATH.split(File.pathSeparator))
+            .filter(place -> place.matches(".*(/core/|/io-native/|slf4j-api|/jna-|jspecify|chronicle-).*"))
+            .filter(place -> !place.matches(".*(test-classes|-tests\\.jar|-contract\\.jar)"))
+            .collect(Collectors.joining(File.pathSeparator));
 
     private final Path examples =
             Path.of(System.getProperty(UpgradeIT.RELEASED_JAR).replaceFirst("\\.jar$", ""), "examples");
@@ -49,11 +53,14 @@ class ReleasedProgramsIT {
 
     @Test
     void shouldRunTheProgramsOfTheReadmeAndTheGuides() throws Exception {
-        compile(examples, MANUAL + "DocumentedCodeTest.java", MANUAL + "EmbeddingGuideTest.java");
-        runTests(
-                examples,
-                "dev.liveset.examples.manual.DocumentedCodeTest",
-                "dev.liveset.examples.manual.EmbeddingGuideTest");
+        runGuides(List.of());
+    }
+
+    /** A module hides its copy on the class path, which the guides' tests need to compile their programs. */
+    @Test
+    @Tag("release")
+    void shouldRunTheProgramsOfTheGuidesOnTheModulePath() throws Exception {
+        runGuides(List.of("-p", MODULE_PATH, "--add-modules", "ALL-MODULE-PATH"));
     }
 
     @Test
@@ -68,7 +75,7 @@ class ReleasedProgramsIT {
                 tests + "modules",
                 tests + "EmbeddingTest.java",
                 tests + "Redeployment.java");
-        runTests(consumer, "org.example.stack.demo.DemoTest", "org.example.stack.modules.ModulesTest");
+        runTests(List.of(), consumer, "org.example.stack.demo.DemoTest", "org.example.stack.modules.ModulesTest");
     }
 
     @Test
@@ -77,6 +84,7 @@ class ReleasedProgramsIT {
         Path stack = examples.resolve("stack");
         compile(stack, "src/main/java", "src/test/java");
         runTests(
+                List.of(),
                 stack,
                 "org.example.cloud.StackTest#shouldMoveAVmOnlyWhenItsHostIsFenced",
                 "org.example.cloud.MirrorServerTest");
@@ -84,11 +92,7 @@ class ReleasedProgramsIT {
 
     @Test
     void shouldRunOnTheModulePath() throws Exception {
-        String modules = Arrays.stream(CLASS_PATH.split(File.pathSeparator))
-                .filter(place -> place.matches(".*(/core/|/io-native/|slf4j-api|/jna-|jspecify|chronicle-).*"))
-                .filter(place -> !place.matches(".*(test-classes|-tests\\.jar|-contract\\.jar)"))
-                .collect(Collectors.joining(File.pathSeparator));
-        compile(List.of("-p", modules), examples.resolve("consumer"), "src/main/java");
+        compile(List.of("-p", MODULE_PATH), examples.resolve("consumer"), "src/main/java");
         String port;
         try (DatagramSocket free = new DatagramSocket()) {
             port = String.valueOf(free.getLocalPort());
@@ -98,12 +102,21 @@ class ReleasedProgramsIT {
                 classes,
                 "-Djava.io.tmpdir=" + classes,
                 "-p",
-                classes + File.pathSeparator + modules,
+                classes + File.pathSeparator + MODULE_PATH,
                 "-m",
                 "org.example.stack/org.example.stack.OneHost",
                 port);
 
         assertTrue(output.endsWith("joined\nleft\n"), output);
+    }
+
+    private void runGuides(List<String> options) throws Exception {
+        compile(examples, MANUAL + "DocumentedCodeTest.java", MANUAL + "EmbeddingGuideTest.java");
+        runTests(
+                options,
+                examples,
+                "dev.liveset.examples.manual.DocumentedCodeTest",
+                "dev.liveset.examples.manual.EmbeddingGuideTest");
     }
 
     private void compile(Path project, String... sources) throws IOException {
@@ -124,12 +137,12 @@ class ReleasedProgramsIT {
     }
 
     /** The tests find their pages through the working directory, so they need a process of their own. */
-    private void runTests(Path project, String... tests) throws Exception {
+    private void runTests(List<String> options, Path project, String... tests) throws Exception {
         String classPath = classes + File.pathSeparator + CLASS_PATH;
-        java(
-                project,
-                Stream.concat(Stream.of("-ea", "-cp", classPath, Launcher.class.getName()), Stream.of(tests))
-                        .toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(options);
+        arguments.addAll(List.of("-ea", "-cp", classPath, Launcher.class.getName()));
+        arguments.addAll(List.of(tests));
+        java(project, arguments.toArray(String[]::new));
     }
 
     private String java(Path directory, String... arguments) throws Exception {
