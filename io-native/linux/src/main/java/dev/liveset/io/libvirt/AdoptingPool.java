@@ -1,6 +1,7 @@
 package dev.liveset.io.libvirt;
 
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
@@ -57,9 +58,12 @@ record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
         try {
             return command.get().join();
         } catch (LivesetException e) {
-            return CommandResult.refused(String.valueOf(e.getMessage()));
+            return CommandResult.of(e).withStatus(CommandResult.Status.REFUSED);
         } catch (CompletionException e) {
-            return new CommandResult(CommandResult.Status.UNKNOWN, String.valueOf(e.getMessage()));
+            return e.getCause() instanceof LivesetException failure
+                    ? CommandResult.of(failure).withStatus(CommandResult.Status.UNKNOWN)
+                    : CommandResult.of(
+                            LivesetException.outcomeUnknown(Reason.OTHER, String.valueOf(e.getMessage()), e));
         }
     }
 }

@@ -197,11 +197,7 @@ public final class DomainAdoption {
         boolean wasInPool = pool.has(vm);
         if (wasInPool) {
             CommandResult left = here && !libvirt.runs(vm) ? pool.remove(vm) : pool.release(vm);
-            if (left.status() == CommandResult.Status.UNKNOWN) {
-                throw LivesetException.outcomeUnknown(left.sentence());
-            } else if (left.status() != CommandResult.Status.DONE) {
-                throw new LivesetException(LivesetException.Code.INVALID_LOCALHOST_STATE, left.sentence());
-            }
+            left.orThrow();
         }
         Optional<String> home = libvirt.otherHome(vm);
         if (here || (home.isEmpty() && wasInPool)) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.liveset.LivesetException;
+import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Libvirt;
 import dev.liveset.io.libvirt.binding.TestDriver;
@@ -94,6 +95,25 @@ class LibvirtDomainsTest {
             assertEquals(Map.of("db", VM), setup.shared());
             assertEquals(Optional.empty(), late.unprotect(VM, false));
             assertEquals(Map.of(), setup.shared());
+        }
+    }
+
+    @Test
+    void shouldPassOnWhyThePoolDoesNotLetAVmGo() throws Exception {
+        IOException reset = new IOException("Connection reset");
+        CommandResult lost = CommandResult.of(LivesetException.outcomeUnknown(Reason.UNREACHABLE, "Lost.", reset));
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            for (CommandResult answer : List.of(CommandResult.POOL_BUSY, lost)) {
+                DomainAdoption adoption = new DomainAdoption(setup, new FixedPool(true, answer));
+
+                LivesetException failure = assertThrows(LivesetException.class, () -> adoption.unprotect(VM, false));
+
+                assertEquals(answer, CommandResult.of(failure));
+                assertEquals(answer.reason(), failure.reason());
+                assertEquals(answer.cause(), Optional.ofNullable(failure.getCause()));
+            }
         }
     }
 
