@@ -162,17 +162,20 @@ public final class FailoverTime {
                         MeasuredTimes.Kind.HEARTBEAT_LATENESS,
                         MeasuredTimes.Kind.PAUSE)
                 .allMatch(kind -> measured.of(kind).count() >= ENOUGH_SAMPLES);
-        long stallNanos =
-                policy == PoolConfig.Policy.MAJORITY ? TimingPresets.balanced().statefileTimeoutNanos() : 0;
         return TimingPresets.NAMES.stream()
                 .filter(name -> {
                     Timings preset = TimingPresets.named(name);
                     return isEnough
-                            && preset.statefileTimeoutNanos() >= stallNanos
+                            && (policy != PoolConfig.Policy.MAJORITY || outlastsStalls(preset))
                             && measured.against(preset).isEmpty()
                             && isAllowed.test(preset);
                 })
                 .min(Comparator.comparingLong(name -> poolNanos(TimingPresets.named(name))));
+    }
+
+    /** Returns whether the timings suit storage that stalls when a host fails, such as etcd or Ceph. */
+    public static boolean outlastsStalls(Timings timings) {
+        return timings.statefileTimeoutNanos() >= TimingPresets.balanced().statefileTimeoutNanos();
     }
 
     private static String seconds(Duration time) {

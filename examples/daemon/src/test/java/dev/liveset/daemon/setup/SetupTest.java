@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.MeasuredTimes;
+import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.daemon.support.TestPool;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +63,16 @@ class SetupTest {
                 .fastestPreset(quick, timings -> Checkup.suitsDaemon(timings, current))
                 .orElseThrow();
         assertTrue(Checkup.advice(preset, quick, current).fix().endsWith("liveset ha timings responsive"));
+    }
+
+    @Test
+    void shouldAdviseBalancedTimingsAfterAChangeToEtcdOrTheMajorityPolicy() {
+        PoolConfig created = TestPool.POOL.withTimings(TimingPresets.responsive());
+        PoolConfig majority = created.withPolicy(PoolConfig.Policy.MAJORITY);
+        assertEquals(Optional.empty(), Checkup.stallWarning(created, false));
+        assertTrue(Checkup.stallWarning(created, true).orElseThrow().fix().endsWith("ha timings balanced"));
+        assertTrue(Checkup.stallWarning(majority, false).orElseThrow().fix().endsWith("ha timings balanced"));
+        assertEquals(Optional.empty(), Checkup.stallWarning(majority.withTimings(TimingPresets.balanced()), true));
     }
 
     @Test
