@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures failovers on three emulated machines with Liveset and with Pacemaker, Corosync and SBD, both on defaults and
-# both tuned. A round cuts the master and another host, and takes about ten minutes on two idle cores. The packages are only unpacked, into a disk for those
-# machines.
+# both tuned. A round cuts the master and another host, and takes about ten minutes on two idle cores. The packages are
+# only unpacked, into a disk for those machines.
 # usage: failover.sh [ROUNDS [SET-UP [TIMINGS]]]
 # By default: five rounds, both set-ups (Default and Tuned), and the timings of "pool create" as Liveset's default.
 set -euo pipefail

@@ -178,7 +178,9 @@ final class Year {
                 .start()
                 .slowBoots(Duration.ofSeconds(operator.between(30, 90)));
         if (!TIMINGS.equals("balanced")) {
+            site.set(Fact.CHANGING, true);
             operator.must("ha timings", operator.operations().setPool("timings", TIMINGS));
+            site.set(Fact.CHANGING, false);
         }
         if (operator.oneIn(4)) {
             site.set(Fact.TARGET_CHOSEN, true);
