@@ -9,6 +9,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
 import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.HostSection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,7 @@ class AgentStartStoriesTest {
     private void giveHost1AnotherPolicy() {
         pool.disk.status[1] = SectionStatus.VALID;
         pool.disk.section[1].trailer = true;
+        pool.disk.section[1].release = HostSection.THIS_RELEASE;
         pool.disk.section[1].policy = 1;
         pool.off = 0b10;
     }
