@@ -94,9 +94,11 @@ stage_libraries() { slow_tests -Dsurefire.excludes="$SIMULATIONS,$DRIVERS,$LARGE
 
 # Real daemons: failovers, the operator's guide, xapi, a short soak, and the upgrade.
 stage_processes() {
-    local released
+    local released older=''
+    # Only a release has the time to build 0.6.0, whose upgrade must be refused.
+    [[ $tags == '!release' ]] || older=$(.ci/released-jar 87b17ce15) || return
     released=$(.ci/released-jar) &&
-        slow_its -Dliveset.released.jar="$released" -Dit.forks=3 \
+        slow_its -Dliveset.released.jar="$released" -Dliveset.older.jar="$older" -Dit.forks=3 \
             -Dfailsafe.excludes="$LIBVIRT,$TAKEOVERS,$STORAGE,$ENDURANCE,$BUSY"
 }
 

@@ -40,6 +40,9 @@ class VmServiceIT {
     @TempDir
     Path directory;
 
+    /** The arguments of {@code java} that name the service. */
+    List<String> program = List.of("-jar", "target/vm-service.jar");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Host> hosts = new ArrayList<>();
     private final List<ProcessHandle> started = new ArrayList<>();
@@ -126,19 +129,19 @@ class VmServiceIT {
             }
             temporary = Files.createDirectory(directory.resolve(name + "-tmp"));
             log = directory.resolve(name + ".log");
-            process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-Djava.io.tmpdir=" + temporary,
-                            "-jar",
-                            "target/vm-service.jar",
-                            "--server.port=" + httpPort,
-                            "--ha.statefile=" + directory.resolve("statefile"),
-                            "--ha.directory=" + directory.resolve(name),
-                            "--ha.hosts=" + String.join(",", all),
-                            "--ha.self=" + self)
+            List<String> command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-Djava.io.tmpdir=" + temporary));
+            command.addAll(program);
+            command.addAll(List.of(
+                    "--server.port=" + httpPort,
+                    "--ha.statefile=" + directory.resolve("statefile"),
+                    "--ha.directory=" + directory.resolve(name),
+                    "--ha.hosts=" + String.join(",", all),
+                    "--ha.self=" + self));
+            process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();

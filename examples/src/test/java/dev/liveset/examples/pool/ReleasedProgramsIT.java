@@ -30,7 +30,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * A program that follows the user docs of the last release keeps working. This compiles that release's guides and samples
- * against today's libraries, and lets that release's own tests run them.
+ * against today's libraries, and lets that release's own tests run them. The Spring sample needs other libraries, so its
+ * project has a test of this name too.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(
@@ -66,7 +67,7 @@ class ReleasedProgramsIT {
     @Test
     void shouldRunTheDemoAndTheReplacedModules() throws Exception {
         Path consumer = examples.resolve("consumer");
-        // The package "scheduler" of these tests builds a bare HostRuntime, which the changelog lists as a break.
+        // The package "scheduler" of these tests builds a bare LivesetHost, which the changelog lists as a break.
         String tests = "src/test/java/org/example/stack/";
         compile(
                 consumer,
@@ -110,6 +111,7 @@ class ReleasedProgramsIT {
         assertTrue(output.endsWith("joined\nleft\n"), output);
     }
 
+    /** Also runs each test that a page shows, such as EXTENDING's {@code SchedulerTest}. */
     private void runGuides(List<String> options) throws Exception {
         compile(examples, MANUAL + "DocumentedCodeTest.java", MANUAL + "EmbeddingGuideTest.java");
         runTests(

@@ -2,6 +2,8 @@ package dev.liveset.examples.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.daemon.admin.PackagedTool;
 import dev.liveset.examples.CliPool;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades three daemons of the last release one by one, under a running VM. */
+/** Upgrades three daemons of an earlier release one by one, under a running VM. */
 @Timeout(400)
 @Tag("slow")
 @EnabledIfSystemProperty(
@@ -34,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "needs the last release: -Dliveset.released.jar=$(.ci/released-jar)")
 class UpgradeIT {
     static final String RELEASED_JAR = "liveset.released.jar";
+
+    /** The jar of 0.6.0, from which a running pool cannot upgrade. */
+    private static final String OLDER_JAR = "liveset.older.jar";
 
     private static final String POOL = """
             pool       = Trial
@@ -59,21 +64,28 @@ class UpgradeIT {
     private CliPool hosts;
 
     @BeforeEach
-    void startTheReleasedPool() throws Exception {
+    void installTheReleases() throws Exception {
         hosts = new CliPool(directory, List.of("bash", "-c"));
         hosts.program("begin", BEGIN);
+        install("released", System.getProperty(RELEASED_JAR));
+    }
+
+    private void install(String program, String jar) throws Exception {
         hosts.program(
-                "released",
+                program,
                 "#!/bin/sh\nexec '" + PackagedTool.command(64).get(0)
-                        + "' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx64m -jar '" + System.getProperty(RELEASED_JAR)
-                        + "' \"$@\"\n");
+                        + "' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx64m -jar '" + jar + "' \"$@\"\n");
+    }
+
+    private void startPool(String program) throws Exception {
         try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Files.writeString(directory.resolve("pool.conf"), POOL.replace("PORT", "" + free.getLocalPort()));
         }
-        hosts.done("released format --pool pool.conf && for h in alpha beta gamma; do begin released $h; done");
+        hosts.done(
+                program + " format --pool pool.conf && for h in alpha beta gamma; do begin " + program + " $h; done");
         awaitAllHosts("alpha");
-        hosts.done("released ha on --state-dir alpha && released vm add web 64 MiB --state-dir alpha"
-                + " && released vm start web beta --state-dir alpha");
+        hosts.done(program + " ha on --state-dir alpha && " + program + " vm add web 64 MiB --state-dir alpha && "
+                + program + " vm start web beta --state-dir alpha");
         awaitVm("alpha", "beta");
     }
 
@@ -84,6 +96,7 @@ class UpgradeIT {
 
     @Test
     void aPoolOfMixedReleasesFailsOverAndNoUpgradeStopsTheVm() throws Exception {
+        startPool("released");
         upgrade("beta");
         assertInstances(1);
 
@@ -109,6 +122,7 @@ class UpgradeIT {
     /** The VM moves by a stop and a start, so each move, like each crash, leaves a new instance on its disk. */
     @Test
     void aPoolOfMixedReleasesRecordsEachStartOnce() throws Exception {
+        startPool("released");
         String first = master("alpha");
         String upgraded = first.equals("alpha") ? "beta" : "alpha";
         String third = first.equals("gamma") ? "beta" : "gamma";
@@ -118,13 +132,48 @@ class UpgradeIT {
 
         // A master that restarts hands its role on.
         for (int turn = 0; turn < 2 && !master(upgraded).equals(upgraded); turn++) {
-            String host = master(upgraded);
-            hosts.done("released host restart --state-dir " + host + " --by 'begin released " + host + "'");
-            awaitAllHosts(host);
+            restart(master(upgraded), "released");
         }
         assertEquals(upgraded, master(upgraded));
         moveAndCrash(upgraded, List.of(first, upgraded), 2);
         assertJournal(first, 4);
+    }
+
+    @Test
+    @Tag("release")
+    @EnabledIfSystemProperty(
+            named = OLDER_JAR,
+            matches = ".+",
+            disabledReason = "needs 0.6.0: -Dliveset.older.jar=$(.ci/released-jar 87b17ce15)")
+    void anOlderPoolIsRefusedWithoutAResetAndUpgradesInSteps() throws Exception {
+        install("older", System.getProperty(OLDER_JAR));
+        startPool("older");
+        assertUpgradeOfBetaIsRefused("[a-z]+");
+
+        restart("beta", "released");
+        assertUpgradeOfBetaIsRefused("(alpha|gamma)");
+
+        restart("alpha", "released");
+        restart("gamma", "released");
+        upgrade("beta");
+        assertInstances(1);
+    }
+
+    private void assertUpgradeOfBetaIsRefused(String olderHost) throws Exception {
+        CliPool.Answer process = hosts.type("cat beta.pid");
+        for (String command : List.of(
+                "host --config pool.conf --name beta --state-dir beta",
+                "host restart --config pool.conf --state-dir beta --by 'begin liveset beta'",
+                "upgrade --config pool.conf --state-dir beta --dry-run")) {
+            CliPool.Answer refusal = hosts.type("liveset " + command);
+            assertNotEquals(0, refusal.code(), refusal::text);
+            String step =
+                    "(?s).*Host " + olderHost + " runs a release before 0.7.0. Upgrade every host to 0.7.0 first.*";
+            assertTrue(refusal.text().matches(step), refusal::text);
+        }
+        assertEquals(process, hosts.type("kill -0 $(cat beta.pid) && cat beta.pid"));
+        awaitAllHosts("beta");
+        assertInstances(1);
     }
 
     private void moveAndCrash(String asked, List<String> destinations, int crashesSoFar) throws Exception {
@@ -173,7 +222,11 @@ class UpgradeIT {
     }
 
     private void upgrade(String host) throws Exception {
-        hosts.done("liveset host restart --state-dir " + host + " --by 'begin liveset " + host + "'");
+        restart(host, "liveset");
+    }
+
+    private void restart(String host, String program) throws Exception {
+        hosts.done(program + " host restart --state-dir " + host + " --by 'begin " + program + " " + host + "'");
         awaitAllHosts(host);
     }
 
