@@ -17,6 +17,8 @@ final class MastersInTurn extends Checker {
     private final long[] said;
 
     private long highestEpoch;
+    /** The liveset in which that epoch began, and whose hosts have therefore promised it. */
+    private long witnesses;
 
     MastersInTurn(SimPool pool) {
         super(pool);
@@ -45,10 +47,13 @@ final class MastersInTurn extends Checker {
         if (!host.process().host().managesVms()) {
             return;
         }
-        if (epoch <= highestEpoch) {
+        long liveset = host.published().liveset;
+        boolean isForgotten = pool.statefileSwap().wasRestored() && (liveset & witnesses) == 0;
+        if (epoch <= highestEpoch && !pool.tally().exempts(Exemption.LOSS_WITHOUT_A_WITNESS, isForgotten)) {
             violated(host.name() + " is master in epoch " + epoch + ", after epoch " + highestEpoch);
         }
         highestEpoch = epoch;
+        witnesses = liveset;
     }
 
     private boolean isExempt(SimHost one, SimHost other) {
