@@ -14,7 +14,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,6 +29,14 @@ import java.util.stream.IntStream;
 final class Bursts {
     private static final int CLIENTS = 200;
     private static final int COMMANDS = 20;
+
+    private static final List<String> COSTLY_QUESTIONS = List.of(
+            "status",
+            "--json\tvm\tlist",
+            "--all\twhy",
+            "vm\texport",
+            "call\tvm export\tpool-generation=",
+            "call\trebalance\tpool-generation=");
 
     private Bursts() {}
 
@@ -74,7 +81,8 @@ final class Bursts {
             row("`" + command + "` among " + vms + " VMs", () -> pool.command(command));
         }
         long heapMib = Runtime.getRuntime().maxMemory() >> 20;
-        row(CLIENTS + " views of " + vms + " VMs at once, in " + heapMib + " MiB", () -> views(pool));
+        row(CLIENTS + " views of " + vms + " VMs at once, in " + heapMib + " MiB", () -> ask(pool, List.of("view")));
+        row(CLIENTS + " lists, exports and plans at once", () -> ask(pool, COSTLY_QUESTIONS));
 
         AtomicInteger heard = new AtomicInteger();
         row(COMMANDS + " commands", () -> commands(pool, heard, 0));
@@ -103,11 +111,14 @@ final class Bursts {
         return heard + " events delivered";
     }
 
-    private static String views(MeasuredPool pool) throws Exception {
+    private static String ask(MeasuredPool pool, List<String> requests) throws Exception {
         pool.machine().takeLongestGapMillis();
-        Callable<String> ask = () -> rawView(pool.socketDirectory.resolve(ControlSocket.NAME));
+        Path socket = pool.socketDirectory.resolve(ControlSocket.NAME);
+        List<Callable<String>> clients = IntStream.range(0, CLIENTS)
+                .<Callable<String>>mapToObj(client -> () -> outcome(socket, requests.get(client % requests.size())))
+                .toList();
         Map<String, Integer> outcomes = new TreeMap<>();
-        for (Future<String> one : Executors.newCachedThreadPool().invokeAll(Collections.nCopies(CLIENTS, ask))) {
+        for (Future<String> one : Executors.newCachedThreadPool().invokeAll(clients)) {
             outcomes.merge(one.get(), 1, Integer::sum);
         }
         return outcomes + "; at most " + pool.machine().takeLongestGapMillis()
@@ -115,9 +126,9 @@ final class Bursts {
     }
 
     /** Only counts the reply, because the heap is the host's. One that was cut off shows as a size of its own. */
-    private static String rawView(Path socket) throws IOException {
+    private static String outcome(Path socket, String request) throws IOException {
         try (SocketChannel host = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            host.write(StandardCharsets.UTF_8.encode("view\n"));
+            host.write(StandardCharsets.UTF_8.encode(request + "\n"));
             InputStream reply = Channels.newInputStream(host);
             int code = reply.read();
             long bytes = reply.transferTo(OutputStream.nullOutputStream());

@@ -25,9 +25,10 @@ class ReportRequestsTest {
         "status, true, false",
         "host list, true, false",
         "ha max, true, false",
-        "why, true, true",
+        "why, true, false",
+        "why --all, true, true",
         "vm list, true, true",
-        "status --json, true, true",
+        "why --json, true, true",
         "why db, false, true",
         "status, false, true"
     })

@@ -8,9 +8,11 @@ import dev.liveset.member.PoolView;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,29 @@ class ManyViewsTest extends ShippedPool {
 
             assertEquals(1, replies.size());
             assertTrue(replies.iterator().next().startsWith("0\npool\t"));
+        }
+    }
+
+    @Test
+    void shouldLetCostlyQuestionsTakeTurnsAndRefuseThoseBeyondTheQueue() {
+        begin(3);
+        Member member = pool.member("h2");
+        // The question without its host is invalid, and must give its turn back too.
+        for (String question : List.of("host risks", "vm export", "rebalance")) {
+            List<CompletableFuture<String>> replies = Stream.generate(
+                            () -> member.answer("call\t" + question + "\tpool-generation="))
+                    .limit(300)
+                    .toList();
+            pass(10);
+
+            assertEquals(
+                    Map.of(question.equals("host risks") ? "invalid" : "answered", 260L, "busy", 40L),
+                    replies.stream()
+                            .map(reply -> reply.getNow(""))
+                            .map(text -> text.startsWith("0")
+                                    ? "answered"
+                                    : text.startsWith("2") ? "invalid" : text.contains("BUSY") ? "busy" : text)
+                            .collect(Collectors.groupingBy(word -> word, Collectors.counting())));
         }
     }
 

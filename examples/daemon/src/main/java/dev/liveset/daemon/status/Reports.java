@@ -25,11 +25,9 @@ public final class Reports {
 
     /** Whether the report is short however many VMs the pool has. */
     public static boolean isShort(Verb verb, Request request) {
-        return switch (verb) {
-            case STATUS -> !request.json();
-            case WHY -> !request.arguments().isEmpty();
-            default -> verb != Verb.VM_LIST;
-        };
+        boolean hasAllEvents =
+                verb == Verb.WHY && request.arguments().isEmpty() && (request.json() || request.has(Flag.ALL));
+        return verb != Verb.VM_LIST && !hasAllEvents;
     }
 
     /** Throws {@link LivesetException} if the request names something that the pool does not have. */
