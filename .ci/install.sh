@@ -77,6 +77,7 @@ install_for() {
             install_optional stonith_admin pacemaker pacemaker-cli-utils
             install_optional swtpm_setup swtpm swtpm-tools ovmf
             install_optional bindfs bindfs
+            install_optional ganesha.nfsd nfs-ganesha nfs-ganesha-vfs
             install_optional virt-install virtinst
             install_optional pgrep procps
             install_optional ipmi_sim fence-agents openipmi ipmitool
