@@ -39,7 +39,7 @@ public final class Checkers {
                 new RestartAfterDeath(pool),
                 new NoFutileRestart(pool),
                 new OneMaster(pool),
-                new MastersInTurn(pool),
+                new MastersInTurn(pool, commandsKept),
                 new RemovedIsDead(pool),
                 new MarginKept(pool),
                 new RemovedStaysOut(pool),

@@ -13,6 +13,7 @@ import dev.liveset.sim.world.SimPool;
  * in {@link OneMaster}, a host without a watchdog is not exempt.
  */
 final class MastersInTurn extends Checker {
+    private final CommandsKept losses;
     /** Each host's last answer. */
     private final long[] said;
 
@@ -20,8 +21,9 @@ final class MastersInTurn extends Checker {
     /** The liveset in which that epoch began, and whose hosts have therefore promised it. */
     private long witnesses;
 
-    MastersInTurn(SimPool pool) {
+    MastersInTurn(SimPool pool, CommandsKept losses) {
         super(pool);
+        this.losses = losses;
         said = new long[pool.hosts().size()];
     }
 
@@ -48,7 +50,7 @@ final class MastersInTurn extends Checker {
             return;
         }
         long liveset = host.published().liveset;
-        boolean isForgotten = pool.statefileSwap().wasRestored() && (liveset & witnesses) == 0;
+        boolean isForgotten = losses.mayHaveForgotten(liveset & witnesses);
         if (epoch <= highestEpoch && !pool.tally().exempts(Exemption.LOSS_WITHOUT_A_WITNESS, isForgotten)) {
             violated(host.name() + " is master in epoch " + epoch + ", after epoch " + highestEpoch);
         }

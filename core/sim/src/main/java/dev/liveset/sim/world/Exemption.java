@@ -26,8 +26,8 @@ public enum Exemption {
     /**
      * A restored statefile may undo commands without a warning, unless a host that has written since the snapshot is up
      * or has followed the master since. A machine that was removed and added under a new id does not count. The same
-     * holds for a destroyed table that no member remembers. After a restore, an epoch may repeat or fall if no member has
-     * promised the last one.
+     * holds for a destroyed table that no member remembers. After lost writes, an epoch may repeat or fall if no member
+     * remembers the last one.
      */
     LOSS_WITHOUT_A_WITNESS,
     /**
