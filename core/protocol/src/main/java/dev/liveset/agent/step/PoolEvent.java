@@ -97,5 +97,11 @@ public sealed interface PoolEvent {
         public String sentence() {
             return news.sentence();
         }
+
+        /** Shows only the message, which the simulator's log prints and {@code timeline} reads back. */
+        @Override
+        public String toString() {
+            return "Warning[sentence=" + sentence() + "]";
+        }
     }
 }
