@@ -23,6 +23,14 @@ public final class Replies {
         return code + "\n" + line(failure) + "\n" + END;
     }
 
+    /** Returns the refusal of a request that exceeds its limit. */
+    public static LivesetException tooLong(int limitBytes) {
+        return new LivesetException(
+                LivesetException.Code.INVALID_CONFIG,
+                "The request is too long. Nothing was changed. Shorten its names, settings or list to less than "
+                        + (limitBytes >> 10) + " KiB.");
+    }
+
     private static Line line(LivesetException failure) {
         return Line.of(ERROR)
                 .with("code", failure.code())

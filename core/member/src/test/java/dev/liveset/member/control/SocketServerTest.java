@@ -98,6 +98,22 @@ class SocketServerTest {
     }
 
     @Test
+    void shouldRefuseARequestThatIsTooLongAfterTheClientHasSentAllOfIt() throws IOException {
+        serve(request -> Integer.toString(request.length()));
+        String list = "call\tvm import-list\t";
+
+        for (String request : List.of(
+                "call\t" + "x".repeat(SocketServer.MAX_REQUEST_BYTES),
+                "call\t" + "x".repeat(1 << 20),
+                list + "x".repeat(33 << 20))) {
+            LivesetException refusal = assertThrows(LivesetException.class, () -> Replies.parse(ask(request)));
+            assertTrue(!refusal.isOutcomeUnknown() && refusal.getMessage().startsWith("The request is too long."));
+        }
+        assertTrue(ask("vm\tadd\t" + "x".repeat(1 << 20)).startsWith("2\nThe request is too long."));
+        assertEquals((list.length() + (1 << 20)) + "\n", ask(list + "x".repeat(1 << 20)));
+    }
+
+    @Test
     void shouldSendAReplyOfAnyLengthWhole() throws IOException {
         UnaryOperator<String> host = request -> "a".repeat(Integer.parseInt(request)) + "\uD83D\uDE00";
         serve(host);
