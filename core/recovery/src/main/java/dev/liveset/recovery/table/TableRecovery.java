@@ -108,8 +108,10 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public void advance(RecoveryView view, RecoveryActions actions) {
-        if (memory.isChanged(view)) {
-            touched = true;
+        ViewMemory.Change change = memory.compare(view, settings.self());
+        if (change != ViewMemory.Change.NONE) {
+            touched |= change == ViewMemory.Change.OTHER;
+            batched |= change == ViewMemory.Change.PEERS_WROTE;
             memory.keep(view);
             regionCache.observe(view);
         }

@@ -5,6 +5,13 @@ import java.util.Arrays;
 
 /** Remembers the view of the previous pass, to detect changes without allocating. */
 final class ViewMemory {
+    enum Change {
+        NONE,
+        /** Other hosts have written their manifests, and neither they nor this host are master. */
+        PEERS_WROTE,
+        OTHER
+    }
+
     private boolean online;
     private boolean statefileUsable;
     private int watchdogTimeoutMillis;
@@ -21,7 +28,7 @@ final class ViewMemory {
     private final long[] resetIncarnation = new long[HostSet.MAX_HOSTS];
     private final long[] regionSequence = new long[HostSet.MAX_HOSTS];
 
-    boolean isChanged(RecoveryView view) {
+    Change compare(RecoveryView view, int self) {
         if (online != view.online
                 || statefileUsable != view.statefileUsable
                 || watchdogTimeoutMillis != view.watchdogTimeoutMillis
@@ -32,17 +39,27 @@ final class ViewMemory {
                 || silentHosts != view.silentHosts
                 || rolledBack != view.rolledBack
                 || lockHolder != view.lockHolder) {
-            return true;
+            return Change.OTHER;
         }
         if (view.revision != 0 && view.revision == comparedRevision) {
-            return false;
+            return Change.NONE;
         }
-        boolean isChanged = isOther(leftNanos, view.leftNanos, view.hostCount)
+        comparedRevision = 0;
+        if (isOther(leftNanos, view.leftNanos, view.hostCount)
                 || isOther(incarnation, view.incarnation, view.hostCount)
-                || isOther(resetIncarnation, view.resetIncarnation, view.hostCount)
-                || isOther(regionSequence, view.regionSequence, view.hostCount);
-        comparedRevision = isChanged ? 0 : view.revision;
-        return isChanged;
+                || isOther(resetIncarnation, view.resetIncarnation, view.hostCount)) {
+            return Change.OTHER;
+        }
+        if (isOther(regionSequence, view.regionSequence, view.hostCount)) {
+            boolean isFollower = lockHolder >= 0 && lockHolder != self;
+            return isFollower && !hasWritten(self, view) && !hasWritten(lockHolder, view) ? Change.PEERS_WROTE : Change.OTHER;
+        }
+        comparedRevision = view.revision;
+        return Change.NONE;
+    }
+
+    private boolean hasWritten(int host, RecoveryView view) {
+        return regionSequence[host] != view.regionSequence[host];
     }
 
     private static boolean isOther(long[] kept, long[] seen, int hostCount) {

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.VmId;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,28 @@ class MemberClaimsTest {
         sees(fixture, VmState.FAILED);
         assertTrue(claim(fixture).arrived());
         assertEquals(ClaimState.INCOMING, claim(fixture).state());
+    }
+
+    @Test
+    void shouldTakeManyWritesOfOtherHostsInOnePassButFollowTheMasterAtOnce() {
+        RecoveryFixture fixture = RecoveryFixture.online(1, 3, RecoveryRules.ALL);
+        List<VmRecord> vms = IntStream.range(0, RecoveryRules.MANY_VMS)
+                .mapToObj(vm -> MasterFixture.vm(new VmId(9, vm), 512, Protection.RESTART))
+                .toList();
+        fixture.follow(0, new PoolTable(EPOCH, 1, true, 1, List.of(), vms));
+        fixture.pass(1000);
+        long noted = fixture.mark.sequence(2);
+
+        for (int write = 0; write < 100; write++) {
+            fixture.view.regionSequence[2]++;
+            fixture.settle();
+        }
+        assertEquals(noted, fixture.mark.sequence(2));
+        fixture.leap(1);
+        assertEquals(noted + 100, fixture.mark.sequence(2));
+
+        fixture.follow(0, new PoolTable(EPOCH, 2, true, 1, List.of(), vms));
+        assertEquals(2, fixture.recovery.table().sequence());
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.liveset.recovery.table;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.recovery.table.ViewMemory.Change;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -34,12 +34,12 @@ class ViewMemoryTest {
         ViewMemory memory = new ViewMemory();
         memory.keep(view);
         for (int i = 0; i < changes.size(); i++) {
-            assertFalse(memory.isChanged(view));
+            assertEquals(Change.NONE, memory.compare(view, 0));
             changes.get(i).accept(view);
-            assertTrue(memory.isChanged(view), "change " + i);
+            assertEquals(Change.OTHER, memory.compare(view, 0), "change " + i);
             memory.keep(view);
         }
-        assertFalse(memory.isChanged(view));
+        assertEquals(Change.NONE, memory.compare(view, 0));
     }
 
     @Test
@@ -48,6 +48,6 @@ class ViewMemoryTest {
         ViewMemory memory = new ViewMemory();
         memory.keep(view);
         view.nowNanos = 1_000_000_000L;
-        assertFalse(memory.isChanged(view));
+        assertEquals(Change.NONE, memory.compare(view, 0));
     }
 }
