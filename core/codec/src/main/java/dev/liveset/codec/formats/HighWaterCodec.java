@@ -8,11 +8,11 @@ import dev.liveset.recovery.table.HighWaterMark;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PoolTable;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -31,40 +31,41 @@ public final class HighWaterCodec {
     private final int self;
     private final TableFile tables = new TableFile();
     private final PoolCodec codec;
+    // Encoded once, because every write of any host's manifest changes the mark.
+    private final byte[] generation;
+    private final byte[][] hostIds;
 
     public HighWaterCodec(PoolConfig pool, int self) {
         this.pool = pool;
         this.self = self;
         codec = new PoolCodec(pool, self);
+        generation = text(pool.generation().toString());
+        hostIds = new byte[pool.hostCount()][];
+        Arrays.setAll(hostIds, host -> text(pool.host(host).id().toString()));
     }
 
     /** Encodes everything but the table, which changes far less often than the rest and can take megabytes. */
-    public byte[] encodeManifests(HighWaterMark mark) throws IOException {
+    public byte[] encodeManifests(HighWaterMark mark) {
         return encode(mark, mark.manifest(), NOTHING);
     }
 
     /** Encodes the table, with the ids of the hosts that it refers to. */
-    public byte[] encodeTable(HighWaterMark mark) throws IOException {
+    public byte[] encodeTable(HighWaterMark mark) {
         return encode(mark, null, tables.encodeNext(codec, 0, mark.table()));
     }
 
-    private byte[] encode(HighWaterMark mark, Manifest manifest, byte[] tableBytes) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(MAGIC);
-        out.writeUTF(pool.generation().toString());
-        out.writeInt(pool.hostCount());
-        for (int host = 0; host < pool.hostCount(); host++) {
-            out.writeUTF(pool.host(host).id().toString());
-            out.writeLong(mark.incarnation(host));
-            out.writeLong(mark.sequence(host));
+    private byte[] encode(HighWaterMark mark, Manifest manifest, byte[] tableBytes) {
+        byte[] manifestBytes = manifest == null ? NOTHING : ManifestFile.encode(codec, manifest);
+        int idBytes = Arrays.stream(hostIds).mapToInt(id -> id.length + 2 * Long.BYTES).sum();
+        ByteBuffer file = ByteBuffer.allocate(
+                5 * Integer.BYTES + Long.BYTES + generation.length + idBytes + manifestBytes.length + tableBytes.length);
+        file.putInt(MAGIC).put(generation).putInt(hostIds.length);
+        for (int host = 0; host < hostIds.length; host++) {
+            file.put(hostIds[host]).putLong(mark.incarnation(host)).putLong(mark.sequence(host));
         }
-        out.writeLong(manifest == null ? 0 : manifest.incarnation());
-        writeBlock(manifest == null ? NOTHING : ManifestFile.encode(codec, manifest), out);
-        out.writeInt(tableBytes.length);
-        // The table can take megabytes, so it is copied only once.
-        ByteBuffer file = ByteBuffer.allocate(bytes.size() + tableBytes.length + Integer.BYTES);
-        file.put(bytes.toByteArray()).put(tableBytes);
+        file.putLong(manifest == null ? 0 : manifest.incarnation());
+        file.putInt(manifestBytes.length).put(manifestBytes);
+        file.putInt(tableBytes.length).put(tableBytes);
         return file.putInt(crc(file.array(), file.position())).array();
     }
 
@@ -142,9 +143,10 @@ public final class HighWaterCodec {
         return permit != null && HostSet.contains(hosts, permit.host());
     }
 
-    private static void writeBlock(byte[] block, DataOutputStream out) throws IOException {
-        out.writeInt(block.length);
-        out.write(block);
+    /** Returns an id as {@link DataInputStream#readUTF} reads it. */
+    private static byte[] text(String id) {
+        byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(Short.BYTES + bytes.length).putShort((short) bytes.length).put(bytes).array();
     }
 
     private static byte[] readBlock(DataInputStream in) throws IOException {
