@@ -56,9 +56,15 @@ public final class HighWaterCodec {
 
     private byte[] encode(HighWaterMark mark, Manifest manifest, byte[] tableBytes) {
         byte[] manifestBytes = manifest == null ? NOTHING : ManifestFile.encode(codec, manifest);
-        int idBytes = Arrays.stream(hostIds).mapToInt(id -> id.length + 2 * Long.BYTES).sum();
-        ByteBuffer file = ByteBuffer.allocate(
-                5 * Integer.BYTES + Long.BYTES + generation.length + idBytes + manifestBytes.length + tableBytes.length);
+        int idBytes = Arrays.stream(hostIds)
+                .mapToInt(id -> id.length + 2 * Long.BYTES)
+                .sum();
+        ByteBuffer file = ByteBuffer.allocate(5 * Integer.BYTES
+                + Long.BYTES
+                + generation.length
+                + idBytes
+                + manifestBytes.length
+                + tableBytes.length);
         file.putInt(MAGIC).put(generation).putInt(hostIds.length);
         for (int host = 0; host < hostIds.length; host++) {
             file.put(hostIds[host]).putLong(mark.incarnation(host)).putLong(mark.sequence(host));
@@ -146,7 +152,10 @@ public final class HighWaterCodec {
     /** Returns an id as {@link DataInputStream#readUTF} reads it. */
     private static byte[] text(String id) {
         byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(Short.BYTES + bytes.length).putShort((short) bytes.length).put(bytes).array();
+        return ByteBuffer.allocate(Short.BYTES + bytes.length)
+                .putShort((short) bytes.length)
+                .put(bytes)
+                .array();
     }
 
     private static byte[] readBlock(DataInputStream in) throws IOException {

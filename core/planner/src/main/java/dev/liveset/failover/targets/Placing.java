@@ -40,12 +40,12 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         return List.of(first, answerIn(rest.build(), planner));
     }
 
-    /** Returns a copy with one more VM, which does not run. */
-    public Placing with(PlannerVm vm, VmPreference preference) {
+    /** Returns a copy with more VMs, which do not run. Each has its preference at the same position. */
+    public Placing with(List<PlannerVm> vms, List<VmPreference> theirPreferences) {
         PlannerPool.Builder larger = pool.toBuilder();
-        larger.add(vm.with(Protection.UNPROTECTED));
+        vms.forEach(vm -> larger.add(vm.with(Protection.UNPROTECTED)));
         List<VmPreference> all = new ArrayList<>(preferences);
-        all.add(preference);
+        all.addAll(theirPreferences);
         return new Placing(larger.build(), all, target);
     }
 

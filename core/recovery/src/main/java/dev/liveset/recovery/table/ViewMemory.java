@@ -52,7 +52,9 @@ final class ViewMemory {
         }
         if (isOther(regionSequence, view.regionSequence, view.hostCount)) {
             boolean isFollower = lockHolder >= 0 && lockHolder != self;
-            return isFollower && !hasWritten(self, view) && !hasWritten(lockHolder, view) ? Change.PEERS_WROTE : Change.OTHER;
+            return isFollower && !hasWritten(self, view) && !hasWritten(lockHolder, view)
+                    ? Change.PEERS_WROTE
+                    : Change.OTHER;
         }
         comparedRevision = view.revision;
         return Change.NONE;

@@ -13,8 +13,8 @@ import dev.liveset.recovery.VmRecord.Protection;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How the claims of host 1 follow what its hypervisor lists. */
