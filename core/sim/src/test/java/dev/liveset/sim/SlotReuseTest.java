@@ -122,8 +122,7 @@ class SlotReuseTest {
                 "30 reset h2",
                 "50 admit-host h3",
                 "55 power-on h3",
-                "75 expect-online 100",
-                "76 reset h2",
+                "69 expect-online 100",
                 "110 expect-online all");
         assertTrue(report.coverage().count("changes of the pool REFUSED") > 5);
     }
