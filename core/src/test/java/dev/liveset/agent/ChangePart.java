@@ -6,7 +6,7 @@ import dev.liveset.agent.step.AgentConfig;
 import dev.liveset.agent.step.ChangeInput;
 import dev.liveset.agent.step.Effect;
 import dev.liveset.agent.step.FateLink;
-import dev.liveset.agent.step.LifeNote;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.recovery.table.StopProof;
@@ -26,7 +26,7 @@ public final class ChangePart {
     private final LongSupplier clock;
     private final Consumer<Effect> runtime;
 
-    public ChangePart(PoolConfig pool, int self, LifeNote former, LongSupplier clock, Consumer<Effect> runtime) {
+    public ChangePart(PoolConfig pool, int self, ResumeRecord former, LongSupplier clock, Consumer<Effect> runtime) {
         changes = new PoolChanges(
                 new AgentConfig(pool, self, 7, true, null, 0, 0, 0, 0, former, false, new FateLink(0, 0)),
                 new Arming(pool.timings()),

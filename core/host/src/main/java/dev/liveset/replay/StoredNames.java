@@ -16,8 +16,8 @@ import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.FateLink;
 import dev.liveset.agent.step.Fates;
-import dev.liveset.agent.step.LifeNote;
 import dev.liveset.agent.step.OutageFacts;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.heartbeat.messages.DiskMessage;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
@@ -48,7 +48,8 @@ import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.recovery.table.VmSetting;
 import dev.liveset.statefile.sections.BootRecord;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,7 @@ import java.util.Map;
  */
 public final class StoredNames {
     private static final Map<Class<?>, String> NAMES = new HashMap<>();
+    private static final Map<Field, String> FIELDS = new HashMap<>();
 
     static {
         // The stored package of each class. A nested class follows its outer class.
@@ -68,7 +70,7 @@ public final class StoredNames {
         in("", ClassShape.field(TimingProof.class, "bounds").getType());
         in("", ClassShape.field(Timings.class, "values").getType());
         in("agent.", AgentConfig.class, ChangeInput.class, Command.class, Event.class, FateLink.class, Fates.class);
-        in("agent.", HealthSettings.class, LifeNote.class, OutageFacts.class);
+        in("agent.", HealthSettings.class, OutageFacts.class);
         in("fencing.", PowerReport.class);
         in("heartbeat.", DiskMessage.class, HeartbeatMessage.class);
         in("recovery.", Answer.class, Attributes.class, CallOutcome.class, Claim.class, ClaimState.class);
@@ -77,7 +79,12 @@ public final class StoredNames {
         in("recovery.", Probe.class, RecoverySettings.class, RegionKind.class, RegionStatus.class, VmRecord.class);
         in("recovery.", VmSetting.class, VmSight.class, VmState.class);
         in("replay.", Opening.class);
-        in("statefile.", BootRecord.class, PoolWord.class);
+        in("statefile.", BootRecord.class);
+
+        // What has been renamed since.
+        as("agent.LifeNote", ResumeRecord.class);
+        as("statefile.PoolWord", ConfigRecord.class);
+        FIELDS.put(ClassShape.field(AgentConfig.class, "resumed"), "goesOn");
     }
 
     private StoredNames() {}
@@ -88,14 +95,22 @@ public final class StoredNames {
         return element == null ? NAMES.getOrDefault(type, type.getName()) : "[L" + element + ";";
     }
 
+    static String of(Field field) {
+        return FIELDS.getOrDefault(field, field.getName());
+    }
+
     public static List<Class<?>> listed() {
         return List.copyOf(NAMES.keySet());
     }
 
     private static void in(String prefix, Class<?>... types) {
         for (Class<?> type : types) {
-            NAMES.put(type, ClassShape.OURS + prefix + type.getSimpleName());
-            in(prefix + type.getSimpleName() + "$", type.getDeclaredClasses());
+            as(prefix + type.getSimpleName(), type);
         }
+    }
+
+    private static void as(String name, Class<?> type) {
+        NAMES.put(type, ClassShape.OURS + name);
+        in(name + "$", type.getDeclaredClasses());
     }
 }

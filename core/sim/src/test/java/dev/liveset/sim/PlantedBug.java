@@ -379,7 +379,7 @@ public enum PlantedBug {
             edit("Arming", "unproven = true;", ""),
             edit(
                     "Arming",
-                    "deadMan.goOn(note.deadlineNanos);",
+                    "deadMan.resume(note.deadlineNanos);",
                     "deadMan.arm(nowNanos, nowNanos + timings.watchdogTimeoutNanos() / 2);")),
     /**
      * A new agent process with different timings estimates the time of the host's last statefile write from the

@@ -29,8 +29,8 @@ class RemountsScheduleTest {
                 22,
                 "Expectations",
                 "StorageGrace",
-                "void goOn(long nowNanos) {",
-                "void goOn(long nowNanos) { if (true) return;"),
+                "void resume(long nowNanos) {",
+                "void resume(long nowNanos) { if (true) return;"),
         MAJORITY_LEASE_UNLIMITED(3, "NoDisjointLivesets", "Lease", "byAnyNanos <= outageLimitNanos()", "true"),
         LATE_WRITES_NOT_AWAITED(3, "NoDisjointLivesets", "Lease", "excludedEntries.onPredecessor(beganNanos);", ""),
         WAIT_FROM_THE_DEADLINE(82, "NoDisjointLivesets", "Lease", "!snapshot.hasHangingWrite", "true");

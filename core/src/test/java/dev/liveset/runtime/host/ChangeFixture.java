@@ -8,7 +8,7 @@ import dev.liveset.agent.ChangePart;
 import dev.liveset.agent.step.ChangeAction;
 import dev.liveset.agent.step.ChangeInput;
 import dev.liveset.agent.step.Effect;
-import dev.liveset.agent.step.LifeNote;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
@@ -127,7 +127,7 @@ final class ChangeFixture implements AutoCloseable {
 
         /** Starts an agent with this configuration, which goes on with the life of the former one if there was one. */
         void start(PoolConfig config) {
-            LifeNote former = store == null ? null : new LifeNote();
+            ResumeRecord former = store == null ? null : new ResumeRecord();
             if (store != null) {
                 store.close();
             }

@@ -213,7 +213,7 @@ class HostDisksTest {
                 PoolEditions.read(former, pool, KEYS).newest(0b001).edition());
         try (StatefileStore store = new StatefileStore(new PoolCodec(pool, 0), 7, former)) {
             assertEquals(10, store.maxVms());
-            assertThrows(IOException.class, () -> disks(pool).requireInUse(store.signpost()));
+            assertThrows(IOException.class, () -> disks(pool).requireInUse(store.forwardingAddress()));
         }
     }
 
@@ -236,12 +236,12 @@ class HostDisksTest {
         StatefileSnapshot snapshot = new StatefileSnapshot();
         try (StatefileStore starting = new StatefileStore(new PoolCodec(pool, 0), 7, former)) {
             starting.read(snapshot, 0);
-            disks(pool).requireInUse(starting.signpost());
+            disks(pool).requireInUse(starting.forwardingAddress());
 
             PoolConfig second = pool.withEdition(turned.following(pool, 2));
             assertFalse(disks(second).prepare(steps.get(2).edition(), 1, 1));
             starting.read(snapshot, 1);
-            assertThrows(IOException.class, () -> disks(pool).requireInUse(starting.signpost()));
+            assertThrows(IOException.class, () -> disks(pool).requireInUse(starting.forwardingAddress()));
         }
     }
 

@@ -168,8 +168,8 @@ public final class MirroredVdi implements StatefileVdi {
      * Writes the pool's edition to the mirror as a forwarding address. Call this repeatedly until it returns true, which
      * means that the address was read back.
      */
-    public boolean signpostMirror() throws IOException {
-        return StatefileMove.signpostLeft(mirror, pool, keys);
+    public boolean forwardFromMirror() throws IOException {
+        return StatefileMove.forwardFromLeft(mirror, pool, keys);
     }
 
     private void addPieces(int host) {

@@ -11,9 +11,9 @@ import dev.liveset.codec.packet.PacketLayout;
 import dev.liveset.codec.region.AreaHeaderCodec;
 import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.region.SlotCodec;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.GlobalSectionCodec;
 import dev.liveset.codec.section.HostSectionCodec;
-import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import java.nio.ByteBuffer;
 
@@ -33,7 +33,7 @@ public final class PoolCodec implements AutoCloseable {
     public final HostSectionCodec section;
     public final AreaHeaderCodec area;
     public final SlotCodec slot;
-    public final PoolWordCodec word;
+    public final ConfigRecordCodec word;
     private final PoolKeys keys;
     private final PacketCodec packet;
     private final CheckedMemory packetMemory;
@@ -72,7 +72,7 @@ public final class PoolCodec implements AutoCloseable {
         this.section = new HostSectionCodec(ids, trailer);
         this.area = new AreaHeaderCodec(ids, seal);
         this.slot = new SlotCodec(ids, seal);
-        this.word = new PoolWordCodec(seal);
+        this.word = new ConfigRecordCodec(seal);
         this.packet = new PacketCodec(ids, self, trailer);
         this.packetMemory = packetMemory;
     }

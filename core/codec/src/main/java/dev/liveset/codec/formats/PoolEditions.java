@@ -7,12 +7,12 @@ import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.bytes.TrailerLayout;
 import dev.liveset.codec.region.Geometry;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.codec.section.HostSectionLayout;
-import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.internal.PoolState;
 import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -31,13 +31,13 @@ public final class PoolEditions {
 
     private final PoolConfig given;
     private final PoolConfig[] held = new PoolConfig[HostSet.MAX_HOSTS];
-    private final PoolWord[] words = new PoolWord[HostSet.MAX_HOSTS];
+    private final ConfigRecord[] words = new ConfigRecord[HostSet.MAX_HOSTS];
     private final long[] incarnations = new long[HostSet.MAX_HOSTS];
     private final long[] sequences = new long[HostSet.MAX_HOSTS];
     private final int[] marks = new int[HostSet.MAX_HOSTS];
 
     /** The pool's configuration when the statefile last moved away from this disk, or null if it never did. */
-    private PoolConfig signpost;
+    private PoolConfig forwardingAddress;
 
     /** Hosts whose sections show them in their own liveset. */
     private long members;
@@ -57,13 +57,13 @@ public final class PoolEditions {
         try (CheckedMemory memory = CheckedMemory.allocate(Geometry.AREA + SECTION)) {
             boolean hasArea = vdi.sizeBytes() >= Geometry.AREA + SECTION;
             vdi.read(SECTION, memory.buffer(SECTION, hasArea ? Geometry.AREA : Geometry.AREA - SECTION));
-            PoolWordCodec codec = new PoolWordCodec(keys.seal());
-            found.signpost = signpost(codec, memory, given);
+            ConfigRecordCodec codec = new ConfigRecordCodec(keys.seal());
+            found.forwardingAddress = forwardingAddress(codec, memory, given);
             for (int host = 0; host < HostSet.MAX_HOSTS && given.mode() == PoolConfig.Mode.STRICT; host++) {
                 int section = HostSectionLayout.offset(host);
                 int trailer = section + HostSectionLayout.TRAILER;
                 long incarnation = memory.getLong(trailer + TrailerLayout.INCARNATION);
-                PoolWord word = codec.decode(memory, section);
+                ConfigRecord word = codec.decode(memory, section);
                 boolean ours = word != null
                         && word.held().generation().equals(given.generation())
                         && (word.proposal() >= 0 || isInUse(vdi, memory, codec));
@@ -83,7 +83,7 @@ public final class PoolEditions {
      * The reads are therefore in the opposite order to those of {@link StatefileCopy#abandon}.
      */
     @SuppressWarnings("EnumOrdinal") // The ordinals are the numbers on disk.
-    private static boolean isInUse(StatefileVdi vdi, CheckedMemory memory, PoolWordCodec codec) throws IOException {
+    private static boolean isInUse(StatefileVdi vdi, CheckedMemory memory, ConfigRecordCodec codec) throws IOException {
         vdi.read(0, memory.buffer(0, SECTION));
         vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
         return memory.getInt(GlobalSectionLayout.POOL_STATE) == PoolState.ACTIVE.ordinal()
@@ -119,18 +119,18 @@ public final class PoolEditions {
             throws IOException {
         try (CheckedMemory memory = CheckedMemory.allocate(Geometry.AREA + SECTION)) {
             vdi.read(Geometry.AREA, memory.buffer(Geometry.AREA, SECTION));
-            return signpost(new PoolWordCodec(keys.seal()), memory, given);
+            return forwardingAddress(new ConfigRecordCodec(keys.seal()), memory, given);
         }
     }
 
-    private static PoolConfig signpost(PoolWordCodec codec, CheckedMemory memory, PoolConfig given) {
-        PoolWord post = codec.decode(memory, Geometry.AREA);
+    private static PoolConfig forwardingAddress(ConfigRecordCodec codec, CheckedMemory memory, PoolConfig given) {
+        ConfigRecord post = codec.decode(memory, Geometry.AREA);
         return post != null && post.held().generation().equals(given.generation()) ? post.held() : null;
     }
 
     /** Returns the configuration record in a host's section, or null if there is none. */
     @Nullable
-    PoolWord word(int host) {
+    ConfigRecord word(int host) {
         return words[host];
     }
 
@@ -234,12 +234,15 @@ public final class PoolEditions {
      * @param newestOn as for {@link #follow}
      */
     public PoolConfig unlessMoved(PoolConfig found, Function<String, @Nullable PoolConfig> newestOn) {
-        StatefilePlace here = signpost == null ? null : signpost.edition().mirror();
-        if (here == null || areSame() || disk(found).equals(disk(signpost))) {
+        StatefilePlace here =
+                forwardingAddress == null ? null : forwardingAddress.edition().mirror();
+        if (here == null || areSame() || disk(found).equals(disk(forwardingAddress))) {
             return found;
         }
-        PoolConfig there = newestOn.apply(disk(signpost));
-        return number(there) >= number(signpost) && !disk(there).equals(here.disk()) ? signpost : found;
+        PoolConfig there = newestOn.apply(disk(forwardingAddress));
+        return number(there) >= number(forwardingAddress) && !disk(there).equals(here.disk())
+                ? forwardingAddress
+                : found;
     }
 
     private static String disk(PoolConfig pool) {
@@ -253,7 +256,7 @@ public final class PoolEditions {
     private PoolConfig newest(PoolConfig[] ofHosts, long living) {
         // A host that is still starting may have been given an outdated configuration.
         long online = living & members;
-        PoolConfig newest = signpost;
+        PoolConfig newest = forwardingAddress;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             PoolConfig one = ofHosts[host];
             boolean counts = one != null && (online == HostSet.EMPTY || HostSet.contains(online, host));

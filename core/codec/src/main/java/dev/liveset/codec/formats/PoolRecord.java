@@ -7,10 +7,10 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.region.Geometry;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.HostSectionLayout;
-import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.io.IOException;
 
 /**
@@ -26,13 +26,13 @@ public final class PoolRecord {
     /** Formats the disk, and records the configuration on it. */
     public static void format(StatefileVdi disk, PoolConfig pool, int maxVms, PoolKeys keys) throws IOException {
         StatefileFormat.format(disk, pool, maxVms, keys);
-        boolean unused = StatefileMove.signpost(disk, pool, keys);
+        boolean unused = StatefileMove.writeForwardingAddress(disk, pool, keys);
     }
 
     /** Like {@link #format}, with the settings of a new pool. */
     public static void formatNew(StatefileVdi disk, PoolConfig pool, int maxVms, PoolKeys keys) throws IOException {
         StatefileFormat.formatNew(disk, pool, maxVms, keys, false, false);
-        boolean unused = StatefileMove.signpost(disk, pool, keys);
+        boolean unused = StatefileMove.writeForwardingAddress(disk, pool, keys);
     }
 
     /** Returns whether the disk has been formatted completely, or starts with other data. */
@@ -64,7 +64,7 @@ public final class PoolRecord {
     /** Writes only the record to a blank disk, in place of that of any other host that wants to format it. */
     public static void claim(StatefileVdi disk, PoolConfig pool, PoolKeys keys) throws IOException {
         try (CheckedMemory page = CheckedMemory.allocate(PAGE)) {
-            new PoolWordCodec(keys.seal()).encode(new PoolWord(0, pool, null, 0), page, 0);
+            new ConfigRecordCodec(keys.seal()).encode(new ConfigRecord(0, pool, null, 0), page, 0);
             disk.write(Geometry.AREA, page.buffer(0, PAGE));
         }
     }
@@ -79,8 +79,8 @@ public final class PoolRecord {
         }
         try (CheckedMemory memory = CheckedMemory.allocate(BYTES)) {
             disk.read(0, memory.buffer(0, BYTES));
-            PoolWordCodec codec = new PoolWordCodec(keys.seal());
-            PoolWord word = codec.decode(memory, Geometry.AREA);
+            ConfigRecordCodec codec = new ConfigRecordCodec(keys.seal());
+            ConfigRecord word = codec.decode(memory, Geometry.AREA);
             for (int host = 0; word == null && host < HostSet.MAX_HOSTS; host++) {
                 word = codec.decode(memory, HostSectionLayout.offset(host));
             }

@@ -12,7 +12,7 @@ import dev.liveset.internal.Edition;
 import dev.liveset.internal.PoolAddresses;
 import dev.liveset.internal.PoolSteps;
 import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,9 +43,9 @@ public final class PoolUndo {
 
     static PoolConfig write(StatefileVdi vdi, PoolConfig given, PoolKeys keys) throws IOException {
         PoolConfig restored = plan(vdi, given, keys);
-        StatefileMove.signpost(vdi, restored, keys);
+        StatefileMove.writeForwardingAddress(vdi, restored, keys);
         // If the first call succeeded, the second only verifies it.
-        if (!StatefileMove.signpost(vdi, restored, keys)) {
+        if (!StatefileMove.writeForwardingAddress(vdi, restored, keys)) {
             throw new IOException("the disk does not show what was written to it");
         }
         return restored;
@@ -64,7 +64,7 @@ public final class PoolUndo {
         long highest = number;
         long holders = HostSet.EMPTY;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
-            PoolWord word = found.word(host);
+            ConfigRecord word = found.word(host);
             if (word != null && word.held().edition().number() == number) {
                 holders = HostSet.with(holders, host);
                 before = word.before() == null ? before : word.before();

@@ -12,14 +12,14 @@ import dev.liveset.codec.region.PoolTableCodec;
 import dev.liveset.codec.region.SlotCodec;
 import dev.liveset.codec.region.SlotLayout;
 import dev.liveset.codec.region.VmRecordCache;
-import dev.liveset.codec.section.PoolWordCodec;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.recovery.table.LastWords;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class RegionStore implements AutoCloseable {
     private Geometry geometry;
     private int formattedHosts;
     private CheckedMemory memory;
-    private PoolWord signpost;
+    private ConfigRecord forwardingAddress;
 
     /** The table that this store encoded last, and what tells its slots from all others. */
     private record Written(PoolTable table, long incarnation, long sequence, int crc) {}
@@ -380,7 +380,7 @@ public final class RegionStore implements AutoCloseable {
         }
         vdi.read(Geometry.AREA, memory.buffer(0, CheckedMemory.PAGE_BYTES));
         if (codec.area.decode(memory, 0).isPresent() && !codec.area.isCurrent(memory, 0)) {
-            PoolWord forwarding = codec.word.decode(memory, 0);
+            ConfigRecord forwarding = codec.word.decode(memory, 0);
             codec.area.encode(geometry, memory, 0);
             codec.word.encode(forwarding, memory, 0);
             vdi.write(Geometry.AREA, memory.buffer(0, CheckedMemory.PAGE_BYTES));
@@ -414,7 +414,7 @@ public final class RegionStore implements AutoCloseable {
                 if (found.isPresent()) {
                     geometry = found.get();
                     formattedHosts = codec.area.stated(page, 0).orElseThrow().hosts();
-                    signpost = codec.word.decode(page, 0);
+                    forwardingAddress = codec.word.decode(page, 0);
                     reserve(CheckedMemory.PAGE_BYTES);
                 }
             }
@@ -450,17 +450,17 @@ public final class RegionStore implements AutoCloseable {
     }
 
     /** Updates the forwarding pointer from a newer read of the header, unless it is missing or invalid there. */
-    void lookAtSignpost(CheckedMemory header, int at) {
-        PoolWord word = PoolWordCodec.mark(header, at) == 0 ? null : codec.word.decode(header, at);
-        signpost = word == null ? signpost : word;
+    void readForwardingAddress(CheckedMemory header, int at) {
+        ConfigRecord word = ConfigRecordCodec.mark(header, at) == 0 ? null : codec.word.decode(header, at);
+        forwardingAddress = word == null ? forwardingAddress : word;
     }
 
     /**
      * Returns the forwarding pointer, which is the configuration record in the area's header. Returns null if there is
      * none or the header has not been read.
      */
-    PoolWord signpost() {
-        return signpost;
+    ConfigRecord forwardingAddress() {
+        return forwardingAddress;
     }
 
     /** Returns the number of VMs that the regions have room for, or 0 if there is no area of this generation. */

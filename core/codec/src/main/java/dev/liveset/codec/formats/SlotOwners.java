@@ -10,7 +10,7 @@ import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.codec.section.HostSectionCodec;
 import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.statefile.StatefileVdi;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.io.IOException;
 
 /** The statefile's side of a slot that passes from one host to another (EDITIONS.md, <i>Reusing a slot</i>). */
@@ -37,7 +37,7 @@ final class SlotOwners {
      *
      * @param word may be null
      */
-    static void requireOwnSlot(PoolCodec codec, PoolWord word) throws IOException {
+    static void requireOwnSlot(PoolCodec codec, ConfigRecord word) throws IOException {
         PoolConfig held = word == null ? null : word.held();
         if (held != null
                 && held.edition().after() > codec.ids.edition
@@ -55,7 +55,7 @@ final class SlotOwners {
      *
      * @param word the section's configuration record, or null
      */
-    static boolean isOfRemovedHost(PoolIds ids, int slot, PoolWord word) {
+    static boolean isOfRemovedHost(PoolIds ids, int slot, ConfigRecord word) {
         if (!ids.isHost(slot)) {
             return false;
         }

@@ -13,9 +13,9 @@ import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.GlobalSection;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -276,7 +276,7 @@ public final class StatefileCopy {
      * @param room the number of VMs that the new disk was formatted for
      * @param word the configuration record for this host's section on the new disk
      */
-    public Transfer transfer(long hostSet, int room, PoolWord word) {
+    public Transfer transfer(long hostSet, int room, ConfigRecord word) {
         Geometry geometry = new Geometry(hosts.length, room);
         List<Piece> pieces = new ArrayList<>();
         for (long rest = hostSet; rest != 0; rest &= rest - 1) {
@@ -316,7 +316,7 @@ public final class StatefileCopy {
      */
     public boolean abandon(StatefileVdi disk, PoolConfig running) throws IOException {
         return stateOf(disk) == PoolState.INIT
-                && StatefileMove.signpost(disk, running, codec.word)
+                && StatefileMove.writeForwardingAddress(disk, running, codec.word)
                 && stateOf(disk) == PoolState.INIT;
     }
 
@@ -331,7 +331,7 @@ public final class StatefileCopy {
             disk.read(0, sections.buffer(0, bytes));
             long votes = HostSet.EMPTY;
             for (int host = 0; host < hosts.length; host++) {
-                PoolWord word = codec.word.decode(sections, HostSectionLayout.offset(host));
+                ConfigRecord word = codec.word.decode(sections, HostSectionLayout.offset(host));
                 votes = word != null && word.proposal() == proposal ? HostSet.with(votes, host) : votes;
             }
             return votes;

@@ -8,10 +8,10 @@ import dev.liveset.codec.bytes.TrailerLayout;
 import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.section.AgeBuffers;
 import dev.liveset.codec.section.BlankSection;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.codec.section.HostSectionCodec;
 import dev.liveset.codec.section.HostSectionLayout;
-import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.codec.section.UnchangedSections;
 import dev.liveset.internal.PoolState;
 import dev.liveset.recovery.table.LastWords;
@@ -20,9 +20,9 @@ import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.GlobalSection;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,16 +68,16 @@ public final class StatefileStore implements AutoCloseable {
     private CheckedMemory beyond;
 
     /** Receives the configuration records and supplies this host's own; null until {@link #talkOfPool} is called. */
-    private PoolWords talk;
+    private ConfigRecords talk;
 
     /** Null until {@link #keepCopy} is called. */
     private StatefileCopy copy;
 
     private Predicate<Consumer<StatefileStore>> beside = read -> false;
 
-    private final PoolWord[] words = new PoolWord[HostSet.MAX_HOSTS];
+    private final ConfigRecord[] words = new ConfigRecord[HostSet.MAX_HOSTS];
     private final int[] wordMarks = new int[HostSet.MAX_HOSTS];
-    private PoolWord said;
+    private ConfigRecord said;
 
     private UnchangedSections latest = new UnchangedSections(null);
     private UnchangedSections other = latest;
@@ -102,7 +102,7 @@ public final class StatefileStore implements AutoCloseable {
     /** Returns the reason why this configuration change cannot be stored in a section, or null if it can. */
     public static String refusal(PoolConfig held, PoolConfig next) {
         try {
-            PoolWordCodec.requireRoom(held, next);
+            ConfigRecordCodec.requireRoom(held, next);
             return null;
         } catch (LivesetException e) {
             return e.getMessage();
@@ -110,7 +110,7 @@ public final class StatefileStore implements AutoCloseable {
     }
 
     /** Registers the callbacks that receive all hosts' configuration records and supply this host's own. */
-    public void talkOfPool(PoolWords port) {
+    public void talkOfPool(ConfigRecords port) {
         talk = port;
     }
 
@@ -179,8 +179,8 @@ public final class StatefileStore implements AutoCloseable {
      * Returns the pool's configuration at the time the statefile last moved away from this disk. Returns null if it
      * never moved or if no region has been read yet.
      */
-    public PoolWord signpost() {
-        return regions.signpost();
+    public ConfigRecord forwardingAddress() {
+        return regions.forwardingAddress();
     }
 
     /**
@@ -308,9 +308,9 @@ public final class StatefileStore implements AutoCloseable {
     private void readWords(StatefileSnapshot into) {
         for (int host = 0; host < sections - 1; host++) {
             int at = HostSectionLayout.offset(host);
-            int mark = into.status[host] == SectionStatus.VALID ? PoolWordCodec.mark(span, at) : wordMarks[host];
+            int mark = into.status[host] == SectionStatus.VALID ? ConfigRecordCodec.mark(span, at) : wordMarks[host];
             if (mark != wordMarks[host]) {
-                PoolWord word = mark == 0 ? null : codec.word.decode(span, at);
+                ConfigRecord word = mark == 0 ? null : codec.word.decode(span, at);
                 words[host] = word == null && mark != 0 ? words[host] : word;
                 wordMarks[host] = word == null && mark != 0 ? wordMarks[host] : mark;
             }
@@ -346,7 +346,7 @@ public final class StatefileStore implements AutoCloseable {
             if (!there) {
                 vdi.read(Geometry.AREA, beyond.buffer(headerAt, SECTION));
             }
-            regions.lookAtSignpost(beyond, headerAt);
+            regions.readForwardingAddress(beyond, headerAt);
         }
         into.hiddenPlaces = 0;
         for (int place = configured; place < HostSet.MAX_HOSTS; place++) {
@@ -372,7 +372,7 @@ public final class StatefileStore implements AutoCloseable {
         into.strangerMark[place] = into.strangers[place] == null ? 0 : fingerprint(memory, at);
         boolean unarmed = false;
         if (into.strangers[place] != null) {
-            PoolWord word = codec.word.decode(memory, at);
+            ConfigRecord word = codec.word.decode(memory, at);
             SlotOwners.requireOwnSlot(codec, word);
             unarmed = HostSectionCodec.isUnarmedMember(memory, at, codec.ids.strict)
                     && !SlotOwners.isOfRemovedHost(codec.ids, place, word);
@@ -476,7 +476,7 @@ public final class StatefileStore implements AutoCloseable {
     public void writeSection(HostSection section) throws IOException {
         looksForStrangers &= !HostSet.contains(section.currentLiveset, codec.self);
         codec.section.encode(codec.self, section, own, 0);
-        PoolWord word = talk == null ? null : talk.say(section);
+        ConfigRecord word = talk == null ? null : talk.say(section);
         if (!Objects.equals(word, said)) {
             codec.word.encode(word, own, 0);
             said = word;
@@ -522,11 +522,11 @@ public final class StatefileStore implements AutoCloseable {
 
     /** Like {@link #diskMark}, for the number of the edition that the host runs. */
     public long runningEdition(int host) {
-        return PoolWordCodec.running(span, HostSectionLayout.offset(host));
+        return ConfigRecordCodec.running(span, HostSectionLayout.offset(host));
     }
 
     /** Returns the host's configuration record from the latest read, or null if it is missing or damaged. */
-    public PoolWord word(int host) {
+    public ConfigRecord word(int host) {
         return codec.word.decode(span, HostSectionLayout.offset(host));
     }
 

@@ -11,8 +11,8 @@ import dev.liveset.TimingPresets;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.internal.Edition;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,14 +48,14 @@ class PoolEditionsTest {
         PoolEditions earlier = read();
 
         write(0, 2, null);
-        write(1, 2, new PoolWord(0, next, null, 0));
+        write(1, 2, new ConfigRecord(0, next, null, 0));
         assertEquals(first.edition(), read().newestSince(earlier).edition());
 
-        write(1, 3, new PoolWord(1, next, null, 0));
+        write(1, 3, new ConfigRecord(1, next, null, 0));
         assertEquals(next.edition(), read().newestSince(earlier).edition());
 
-        write(0, 4, new PoolWord(0, next, null, 0));
-        write(1, 4, new PoolWord(0, next, null, 0));
+        write(0, 4, new ConfigRecord(0, next, null, 0));
+        write(1, 4, new ConfigRecord(0, next, null, 0));
         assertEquals(next.edition(), read().newestSince(earlier).edition());
     }
 
@@ -64,7 +64,7 @@ class PoolEditionsTest {
         write(0, 9, null);
         PoolEditions earlier = read();
 
-        write(0, 5, new PoolWord(0, next, null, 0));
+        write(0, 5, new ConfigRecord(0, next, null, 0));
 
         assertEquals(first.edition(), read().newestSince(earlier).edition());
     }
@@ -74,9 +74,9 @@ class PoolEditionsTest {
         StatefilePlace other = new StatefilePlace("other", 8);
         PoolConfig moved = edition(2, other, StatefilePlace.GIVEN);
         PoolConfig back = edition(3, StatefilePlace.GIVEN, other);
-        write(0, 1, new PoolWord(2, moved, null, 0));
-        write(1, 1, new PoolWord(6, edition(6, StatefilePlace.GIVEN, null), null, 0));
-        StatefileMove.signpostLeft(disk, moved, KEYS);
+        write(0, 1, new ConfigRecord(2, moved, null, 0));
+        write(1, 1, new ConfigRecord(6, edition(6, StatefilePlace.GIVEN, null), null, 0));
+        StatefileMove.forwardFromLeft(disk, moved, KEYS);
         PoolEditions editions = read();
         PoolConfig found = editions.newest(0);
 
@@ -95,14 +95,14 @@ class PoolEditionsTest {
         return PoolEditions.read(disk, first, KEYS);
     }
 
-    private void write(int host, long sequence, PoolWord word) throws IOException {
+    private void write(int host, long sequence, ConfigRecord word) throws IOException {
         try (StatefileStore store = new StatefileStore(new PoolCodec(first, host), 7, disk)) {
-            store.talkOfPool(new PoolWords() {
+            store.talkOfPool(new ConfigRecords() {
                 @Override
-                public void read(StatefileSnapshot snapshot, PoolWord[] words) {}
+                public void read(StatefileSnapshot snapshot, ConfigRecord[] words) {}
 
                 @Override
-                public PoolWord say(HostSection section) {
+                public ConfigRecord say(HostSection section) {
                     return word;
                 }
             });

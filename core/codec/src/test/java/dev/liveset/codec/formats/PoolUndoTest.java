@@ -15,8 +15,8 @@ import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.internal.PoolSteps;
 import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -99,13 +99,13 @@ class PoolUndoTest {
 
     private void writeSection(int host) throws IOException {
         try (StatefileStore store = new StatefileStore(new PoolCodec(held, host), 7, disk)) {
-            store.talkOfPool(new PoolWords() {
+            store.talkOfPool(new ConfigRecords() {
                 @Override
-                public void read(StatefileSnapshot snapshot, PoolWord[] words) {}
+                public void read(StatefileSnapshot snapshot, ConfigRecord[] words) {}
 
                 @Override
-                public PoolWord say(HostSection section) {
-                    return new PoolWord(held.edition().after(), held, null, 0);
+                public ConfigRecord say(HostSection section) {
+                    return new ConfigRecord(held.edition().after(), held, null, 0);
                 }
             });
             HostSection section = new HostSection();

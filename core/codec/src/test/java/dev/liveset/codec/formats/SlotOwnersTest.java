@@ -15,8 +15,8 @@ import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.io.IOException;
 import java.util.Arrays;
@@ -39,15 +39,15 @@ class SlotOwnersTest {
 
     private StatefileStore store(PoolConfig pool, int host) {
         StatefileStore store = new StatefileStore(new PoolCodec(pool, host), 5, disk);
-        store.talkOfPool(new PoolWords() {
+        store.talkOfPool(new ConfigRecords() {
             @Override
-            public void read(StatefileSnapshot snapshot, PoolWord[] words) {}
+            public void read(StatefileSnapshot snapshot, ConfigRecord[] words) {}
 
             @Override
-            public PoolWord say(HostSection section) {
+            public ConfigRecord say(HostSection section) {
                 return pool.edition().number() == 0
                         ? null
-                        : new PoolWord(pool.edition().number(), pool, null, 0);
+                        : new ConfigRecord(pool.edition().number(), pool, null, 0);
             }
         });
         return store;

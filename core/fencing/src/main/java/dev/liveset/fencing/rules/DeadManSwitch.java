@@ -48,7 +48,7 @@ public final class DeadManSwitch {
      * deadline is not itself evidence of a write, because it may be based on other timings or on acknowledgements from
      * other hosts.
      */
-    public void goOn(long deadlineInForceNanos) {
+    public void resume(long deadlineInForceNanos) {
         armed = true;
         inherited = true;
         heartbeatNanos = deadlineInForceNanos - heartbeatLimitNanos;

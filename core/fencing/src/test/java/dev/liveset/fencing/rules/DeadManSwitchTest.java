@@ -36,7 +36,7 @@ class DeadManSwitchTest {
 
     @Test
     void shouldKeepAnInheritedDeadlineUntilItsFirstOwnWriteAndThenForgetIt() {
-        watch.goOn(300 * SECOND);
+        watch.resume(300 * SECOND);
         watch.heartbeatSent(200 * SECOND);
         watch.statefileExcused(190 * SECOND);
         assertEquals(300 * SECOND, watch.allowedDeadlineNanos(NO_CAP));

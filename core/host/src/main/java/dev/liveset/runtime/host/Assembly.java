@@ -184,12 +184,12 @@ final class Assembly {
                 codec.forHost(self),
                 self,
                 start.incarnation(),
-                startOrResume.goesOn(),
+                startOrResume.resumes(),
                 machine.threads("liveset-regions-" + name, 1, SavedRegions.FILES));
         statefile.keepRegionsIn(kept);
         statefile.runRegionsIn(new RegionLanes(self, disks.gate(), machine.lanes("liveset-lane-" + name)));
         trial = new DiskTrial(spec.ports(), disks, store, this::status);
-        if (startOrResume.goesOn()) {
+        if (startOrResume.resumes()) {
             trial.resume(startOrResume.former().hadStatefile(self));
         }
         statefile.guardWith(trial);
@@ -204,7 +204,7 @@ final class Assembly {
                 machine::wallClockMillis,
                 machine.threads("liveset-verdicts-" + name, 1, VerdictStore.MAX_WAITING));
         VerdictRecorder verdictRecorder = new VerdictRecorder(pool, self, verdicts);
-        if (!startOrResume.goesOn()) {
+        if (!startOrResume.resumes()) {
             verdictRecorder.started(
                     start.incarnation(), highWater.hasLeftForMaintenance() || startOrResume.followsUnarmed());
         }
@@ -325,8 +325,8 @@ final class Assembly {
 
     private ResetGuard guard() {
         ResetGuard made = new ResetGuard(spec.watchdog(), spec.clock(), machine::nanoTime);
-        if (startOrResume.goesOn()) {
-            made.goOn(
+        if (startOrResume.resumes()) {
+            made.resume(
                     startOrResume.former().deadlineNanos, spec.pool().timings().watchdogTimeoutNanos());
         }
         return made;

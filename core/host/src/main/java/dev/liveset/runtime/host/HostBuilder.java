@@ -189,7 +189,7 @@ public final class HostBuilder extends LivesetHost.Builder {
      * @param memoryDirectory where the agent keeps a small file for the next agent process. The file is written
      *     with every heartbeat, so use a RAM-backed directory, for example under {@code /run}.
      */
-    public HostBuilder goesOn(Path memoryDirectory) {
+    public HostBuilder resumesFrom(Path memoryDirectory) {
         resumeDirectory = Objects.requireNonNull(memoryDirectory, "memoryDirectory");
         return this;
     }
@@ -197,7 +197,7 @@ public final class HostBuilder extends LivesetHost.Builder {
     /**
      * Lets this host take part in configuration changes while the pool is running (see
      * <a href="{@docRoot}/manual/EDITIONS.html">EDITIONS</a>). Without this setting, the host refuses every change.
-     * Requires {@link #goesOn}.
+     * Requires {@link #resumesFrom}.
      *
      * <p>When the pool has decided on a change, {@code port} receives the new configuration. The agent stops once
      * {@code port} has returned and no VM is being started, stopped or moved. The watchdog and the VMs keep
@@ -442,7 +442,7 @@ public final class HostBuilder extends LivesetHost.Builder {
      *
      * @throws NullPointerException if a required setting is missing
      * @throws IllegalStateException if neither or both of {@link #watchdog} and {@link #shadow} are set, or if
-     *     {@link #changes} is set without {@link #goesOn}
+     *     {@link #changes} is set without {@link #resumesFrom}
      * @throws LivesetException if this host is not in the pool, if its watchdog does not cover the VMs, or if a
      *     power fencer is set in a pool that may include XenServer's HA daemon
      */

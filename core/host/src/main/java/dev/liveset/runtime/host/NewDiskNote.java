@@ -5,7 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.formats.PoolEditions;
 import dev.liveset.runtime.state.NewDiskFile;
 import dev.liveset.runtime.support.StateFiles;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.nio.file.Path;
 import java.util.function.Function;
 
@@ -38,9 +38,9 @@ public final class NewDiskNote {
     }
 
     private static PoolConfig followFiles(
-            PoolConfig known, Function<NewDiskFile, PoolWord> read, Function<String, PoolConfig> newestOn) {
-        PoolWord decision = read.apply(NewDiskFile.DECISION);
-        PoolWord vote = read.apply(NewDiskFile.VOTE);
+            PoolConfig known, Function<NewDiskFile, ConfigRecord> read, Function<String, PoolConfig> newestOn) {
+        ConfigRecord decision = read.apply(NewDiskFile.DECISION);
+        ConfigRecord vote = read.apply(NewDiskFile.VOTE);
         if (vote == null || number(known) > vote.running()) {
             return followDecision(known, decision, newestOn);
         }
@@ -53,7 +53,8 @@ public final class NewDiskNote {
         return number(found) > vote.running() ? found : vote.held();
     }
 
-    private static PoolConfig followDecision(PoolConfig known, PoolWord note, Function<String, PoolConfig> newestOn) {
+    private static PoolConfig followDecision(
+            PoolConfig known, ConfigRecord note, Function<String, PoolConfig> newestOn) {
         if (note == null) {
             return PoolEditions.follow(known, newestOn);
         }

@@ -2,7 +2,7 @@ package dev.liveset.runtime.host;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.step.LifeNote;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.runtime.state.IncarnationFile;
 import dev.liveset.runtime.state.NewDiskFile;
 import dev.liveset.runtime.state.ResumeNotes;
@@ -19,23 +19,23 @@ import java.util.UUID;
  * @param former the resume record of the earlier process, or null for a new incarnation
  * @param followsUnarmed whether the last agent ran in this boot of the machine, and had no watchdog to hand over
  */
-record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean followsUnarmed) {
+record StartOrResume(IncarnationFile.Start start, ResumeRecord former, boolean followsUnarmed) {
     /** Throws {@link LivesetException} if the host must stay out of the pool or its files are unusable. */
     static StartOrResume begin(
             HostSpec spec, Machine machine, StateFiles files, IncarnationFile incarnations, UUID bootId) {
         int self = spec.pool().indexOf(spec.self());
         NewDiskFile.requireCurrent(files, spec.pool(), spec.nextPool() != null && spec.disks() != null);
-        boolean mayGoOn = spec.pool().mode() == PoolConfig.Mode.STRICT; // xhad cannot handle a resume
-        LifeNote former = mayGoOn ? ResumeNotes.read(files, spec.pool(), bootId) : null;
+        boolean mayResume = spec.pool().mode() == PoolConfig.Mode.STRICT; // xhad cannot handle a resume
+        ResumeRecord former = mayResume ? ResumeNotes.read(files, spec.pool(), bootId) : null;
         long process = former == null ? 0 : former.incarnation + former.successions;
         machine.resumeNotes().noteReach(spec.bootId() == null && endsEveryVm(spec));
         if (former != null
-                && former.mayGoOn(self, spec.clock().getAsLong())
+                && former.mayResume(self, spec.clock().getAsLong())
                 && incarnations.isLast(process, bootId)
                 && takeUp(spec, former)) {
             // The record first: if this process dies in between, the next one must not take it for a later agent.
             machine.resumeNotes().begin(files, spec.pool(), bootId, former.incarnation, former);
-            return new StartOrResume(incarnations.goOn(former.incarnation, process + 1, bootId), former, false);
+            return new StartOrResume(incarnations.resume(former.incarnation, process + 1, bootId), former, false);
         }
         if (!spec.letIn() && spec.pool().mode() == PoolConfig.Mode.STRICT) {
             Quarantine.check(files, self, spec.pool().idsOf(spec.pool().allHosts()), machine.wallClockMillis());
@@ -68,9 +68,10 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
             return false;
         }
         try {
-            LifeNote former = ResumeNotes.readIfSameConfig(machine.lastResumeRecord(), spec.pool(), machine.bootId());
+            ResumeRecord former =
+                    ResumeNotes.readIfSameConfig(machine.lastResumeRecord(), spec.pool(), machine.bootId());
             return former != null
-                    && former.mayGoOn(
+                    && former.mayResume(
                             spec.pool().indexOf(spec.self()), spec.clock().getAsLong());
         } catch (IOException | LivesetException e) {
             return false; // The start will report this failure.
@@ -98,7 +99,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
         return endsEveryVm(spec) && !spec.watchdog().resetsMachine();
     }
 
-    private static boolean takeUp(HostSpec spec, LifeNote former) {
+    private static boolean takeUp(HostSpec spec, ResumeRecord former) {
         if (spec.watchdog() == null
                 || !spec.watchdog().takeUp(spec.pool().timings().watchdogTimeoutNanos())) {
             return false;
@@ -112,7 +113,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
         return spec.watchdog() != null && spec.watchdog().guaranteesAllVms();
     }
 
-    boolean goesOn() {
+    boolean resumes() {
         return former != null;
     }
 
@@ -123,7 +124,7 @@ record StartOrResume(IncarnationFile.Start start, LifeNote former, boolean follo
 
     /** Returns the first log message. */
     String sentence() {
-        return goesOn()
+        return resumes()
                 ? "The agent resumes incarnation " + start.incarnation()
                         + ", whose process had ended; its watchdog and its VMs keep running."
                 : "The agent starts with incarnation " + start.incarnation() + ".";

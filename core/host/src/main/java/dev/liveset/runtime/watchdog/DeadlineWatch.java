@@ -64,7 +64,7 @@ public final class DeadlineWatch implements Watchdog {
     }
 
     /** Takes over the watchdog of an earlier process, which is counting down to this deadline. */
-    void goOn(long deadlineInForceNanos, long timeoutNanos) {
+    void resume(long deadlineInForceNanos, long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
         deadlineNanos = deadlineInForceNanos;
         latestNanos = deadlineInForceNanos;

@@ -10,7 +10,7 @@ import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
-import dev.liveset.agent.step.LifeNote;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.internal.Phase;
 import dev.liveset.runtime.RecordingWatchdog;
 import dev.liveset.runtime.SwitchedVdi;
@@ -56,7 +56,7 @@ class StartOrResumeTest {
                 .watchdog(watchdog)
                 .clock(() -> 1)
                 .stateDirectory(directory)
-                .goesOn(directory)
+                .resumesFrom(directory)
                 .spec();
         RealMachine machine = new RealMachine(spec);
         try (StateFiles files = machine.stateFiles()) {
@@ -68,13 +68,13 @@ class StartOrResumeTest {
                     Crash.class, () -> StartOrResume.begin(spec, machine, dying, new IncarnationFile(dying), BOOT));
 
             StartOrResume next = StartOrResume.begin(spec, machine, files, new IncarnationFile(files), BOOT);
-            assertTrue(next.goesOn());
+            assertTrue(next.resumes());
             assertEquals(INCARNATION, next.start().incarnation());
         }
     }
 
-    private static LifeNote armedAndOnline() {
-        LifeNote note = new LifeNote();
+    private static ResumeRecord armedAndOnline() {
+        ResumeRecord note = new ResumeRecord();
         note.successions = -1;
         note.deadlineNanos = 2;
         note.said.phase = Phase.STARTED.ordinal();

@@ -3,7 +3,7 @@ package dev.liveset.runtime.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.agent.step.LifeNote;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.runtime.net.HeartbeatAddressesTest;
 import dev.liveset.runtime.support.StateFiles;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ class ResumeNotesTest {
     @ParameterizedTest
     @CsvSource({"true, 42", "false, 0"})
     void aDeadlineCountsOnlyIfItsWatchdogEndedEveryVm(boolean endsEveryVm, long expected, @TempDir Path directory) {
-        LifeNote armed = new LifeNote();
+        ResumeRecord armed = new ResumeRecord();
         armed.deadlineNanos = 42;
         try (StateFiles files = open(directory)) {
             ResumeNotes notes = new ResumeNotes();

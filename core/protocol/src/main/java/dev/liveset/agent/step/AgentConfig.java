@@ -16,7 +16,7 @@ import dev.liveset.agent.HealthSettings;
  * @param machine a number that is very likely unique to this machine, or 0 if unknown
  * @param former this host's previous incarnation according to its own records, or 0 if it has none
  * @param healthResets how often this host was reset in the last day because of a failed health check
- * @param goesOn the state of a previous process whose incarnation this agent resumes, or null for a new incarnation
+ * @param resumed the state of a previous process whose incarnation this agent resumes, or null for a new incarnation
  * @param firstOfBoot whether the machine has rebooted since this host's previous agent started
  * @param fates supplies the boot id, and receives what the agent knows about the fate of hosts
  */
@@ -30,7 +30,7 @@ public record AgentConfig(
         int machine,
         long former,
         int healthResets,
-        LifeNote goesOn,
+        ResumeRecord resumed,
         boolean firstOfBoot,
         FateLink fates) {
     public AgentConfig {

@@ -2,7 +2,7 @@ package dev.liveset.agent.step;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.heartbeat.messages.DiskMessage;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 
 /** An action of a configuration change. Its result is a {@link ChangeInput}. */
 public sealed interface ChangeAction extends Effect {
@@ -16,7 +16,7 @@ public sealed interface ChangeAction extends Effect {
      *
      * @param word null for none
      */
-    record Vote(PoolWord word) implements ChangeAction {}
+    record Vote(ConfigRecord word) implements ChangeAction {}
 
     /** Checks that this machine could run the configuration. */
     record DryRun(PoolConfig next) implements ChangeAction {}

@@ -3,7 +3,7 @@ package dev.liveset.agent.step;
 import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.heartbeat.messages.DiskMessage;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.util.Map;
 
 /**
@@ -44,7 +44,7 @@ public sealed interface ChangeInput extends Event {
      *
      * @param changed the records by host index; null for a host that no longer has one
      */
-    record Records(Map<Integer, PoolWord> changed) implements ChangeInput {}
+    record Records(Map<Integer, ConfigRecord> changed) implements ChangeInput {}
 
     /**
      * What the resume record holds for the next agent, and how the host was built.
@@ -91,7 +91,7 @@ public sealed interface ChangeInput extends Event {
     record Received(DiskMessage message) implements ChangeInput {}
 
     /** An earlier agent has voted for a new disk, so this host uses neither disk until it knows the outcome. */
-    record OpenVote(PoolWord vote) implements ChangeInput {}
+    record OpenVote(ConfigRecord vote) implements ChangeInput {}
 
     /** A statefile that was replaced may still lack its forwarding address. */
     record LostDiskUnmarked() implements ChangeInput {}

@@ -83,7 +83,7 @@ public final class HostAgent {
         if (startup.begins(nowNanos)) {
             parts.lease.begin(nowNanos);
             stalls.begin(nowNanos);
-            startup.goOn(nowNanos);
+            startup.resume(nowNanos);
         }
         if (arming.deadMan().overdue(nowNanos)) {
             if (event instanceof Event.WatchdogDisarmed disarmed) {

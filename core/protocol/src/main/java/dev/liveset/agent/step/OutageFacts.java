@@ -3,7 +3,7 @@ package dev.liveset.agent.step;
 import dev.liveset.quorum.membership.Sightings;
 
 /**
- * The facts that an agent cannot find out in time if it resumes during a fault, and so takes from the {@link LifeNote}.
+ * The facts that an agent cannot find out in time if it resumes during a fault, and so takes from the {@link ResumeRecord}.
  * Most come from earlier statefile reads, and let a host run without the statefile (survival rule 2). One instance is
  * reused.
  */

@@ -85,7 +85,7 @@ final class Publisher {
     }
 
     /** Continues all sequence numbers of this incarnation's previous agent. */
-    void goOn(LifeNote note) {
+    void resume(ResumeRecord note) {
         beatSequence = (int) note.said.longSequence;
         sectionSequence = note.sectionSequence;
         sectionLongSequence = note.sectionLongSequence;

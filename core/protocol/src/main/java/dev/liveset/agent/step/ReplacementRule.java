@@ -41,7 +41,8 @@ public final class ReplacementRule {
      * @param note the agent's resume record, or null if only its status is known
      * @param status needed only for {@code PLANNED}; null before the agent's first
      */
-    public static @Nullable String refusal(Occasion occasion, @Nullable LifeNote note, @Nullable PoolStatus status) {
+    public static @Nullable String refusal(
+            Occasion occasion, @Nullable ResumeRecord note, @Nullable PoolStatus status) {
         if (note != null && note.networkLost) {
             return NETWORK; // The record lacks the state that survival rule 3 needs.
         } else if (note != null && note.said.sr2 && occasion != Occasion.ENDED) {
@@ -79,7 +80,7 @@ public final class ReplacementRule {
     }
 
     /** The status shows a dead switch only after the heartbeat timeout. */
-    private static boolean missesHeartbeats(LifeNote note, long hosts) {
+    private static boolean missesHeartbeats(ResumeRecord note, long hosts) {
         for (long rest = note.deadlineNanos == 0 ? HostSet.EMPTY : hosts; rest != 0; rest &= rest - 1) {
             long ageNanos = note.said.sinceHeartbeatMillis[HostSet.lowest(rest)] * 1_000_000L;
             if (ageNanos > MISSED_HEARTBEATS * note.livedBy.heartbeatIntervalNanos()) {

@@ -29,7 +29,7 @@ final class SectionRepair {
     SectionRepair(AgentConfig config, QuorumEngine quorum, StatefileLoop statefile, List<Effect> effects) {
         this.pool = config.pool();
         // Attempt numbers must not repeat in an incarnation. A previous agent made fewer attempts than heartbeats.
-        attempts = config.goesOn() == null ? 0 : config.goesOn().said.longSequence;
+        attempts = config.resumed() == null ? 0 : config.resumed().said.longSequence;
         this.quorum = quorum;
         this.statefile = statefile;
         this.effects = effects;

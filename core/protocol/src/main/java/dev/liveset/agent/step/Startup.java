@@ -39,7 +39,7 @@ final class Startup {
     }
 
     /** An agent that resumes an incarnation is online from its first step. */
-    void goOn(long nowNanos) {
+    void resume(long nowNanos) {
         if (new AgentResume(parts).begin(nowNanos)) {
             lifecycle.enter(AgentState.RUNNING);
         }

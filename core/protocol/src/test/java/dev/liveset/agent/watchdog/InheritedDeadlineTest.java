@@ -7,7 +7,7 @@ import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.agent.step.AgentConfig;
 import dev.liveset.agent.step.FateLink;
-import dev.liveset.agent.step.LifeNote;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.internal.PoolSteps;
 import dev.liveset.quorum.membership.QuorumFixture;
 import java.util.ArrayList;
@@ -25,12 +25,12 @@ class InheritedDeadlineTest {
 
     @Test
     void shouldMoveOnlyWhenTheStatefileStallsAndOnlyAsFarAsTheLastWriteAllows() {
-        LifeNote note = new LifeNote();
+        ResumeRecord note = new ResumeRecord();
         note.deadlineNanos = 101_500 * MILLI;
         note.facts.readBackNanos = 99_000 * MILLI;
         lease.begin(100_000 * MILLI);
-        arming.goOn(100_000 * MILLI, note);
-        lease.goOn(note.facts);
+        arming.resume(100_000 * MILLI, note);
+        lease.resume(note.facts);
         long allowedNanos = note.facts.readBackNanos + fixture.pool.timings().statefileWatchdogTimeoutNanos();
 
         assertEquals(note.deadlineNanos, deadlineAt(100_700), "agents that keep crashing must end in a reset");
@@ -46,13 +46,13 @@ class InheritedDeadlineTest {
         AgentConfig next = new AgentConfig(changing, 0, 100, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
         Arming late = new Arming(patient);
         Lease longer = new Lease(next, late, fixture.quorum, new OutageReporter(next, fixture.quorum));
-        LifeNote note = new LifeNote();
+        ResumeRecord note = new ResumeRecord();
         note.deadlineNanos = 101_500 * MILLI;
         note.facts.readBackNanos = 99_000 * MILLI;
         note.watchdogGranularityNanos = 4_000 * MILLI; // The pool allows for 1 s.
 
-        late.goOn(100_000 * MILLI, note);
-        longer.goOn(note.facts);
+        late.resume(100_000 * MILLI, note);
+        longer.resume(note.facts);
         longer.beatSent(170_000 * MILLI, 1);
 
         assertEquals((99_000 + 85_000 - 3_000) * MILLI, late.deadMan().allowedDeadlineNanos(Long.MAX_VALUE));

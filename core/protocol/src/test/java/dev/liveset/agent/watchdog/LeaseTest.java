@@ -7,8 +7,8 @@ import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.agent.step.AgentConfig;
 import dev.liveset.agent.step.FateLink;
-import dev.liveset.agent.step.LifeNote;
 import dev.liveset.agent.step.OutageFacts;
+import dev.liveset.agent.step.ResumeRecord;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.Edition;
 import dev.liveset.quorum.membership.QuorumPools;
@@ -96,10 +96,10 @@ public class LeaseTest {
         PoolConfig pool = QuorumPools.pool(3, TimingPresets.balanced(), PoolConfig.Mode.STRICT)
                 .withEdition(new Edition(1, 0, 0, TimingPresets.fast()));
         Arming arming = new Arming(pool.timings());
-        LifeNote note = new LifeNote();
+        ResumeRecord note = new ResumeRecord();
         note.watchdogGranularityNanos = 3 * SECOND; // The timings allow one.
         note.endsEveryVm = true;
-        arming.goOn(0, note);
+        arming.resume(0, note);
         lease = lease(pool, arming);
         beat(10, MEMBER, MEMBER);
         assertEquals(8 * SECOND, evidence());
@@ -150,7 +150,7 @@ public class LeaseTest {
                 null);
         OutageFacts facts = new OutageFacts();
         facts.readBackNanos = 0;
-        made.goOn(facts);
+        made.resume(facts);
         return made;
     }
 }

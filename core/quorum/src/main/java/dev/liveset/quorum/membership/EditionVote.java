@@ -6,8 +6,8 @@ import dev.liveset.internal.ConfigDigest;
 import dev.liveset.internal.Edition;
 import dev.liveset.internal.Phase;
 import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.Objects;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ public final class EditionVote {
     /** The configuration before the change that led to {@link #running}, or null while it is unknown. */
     private PoolConfig before;
     /** Why this host refuses the proposal that it has read, or null if it does not. */
-    private PoolWord.Refusal refuses;
+    private ConfigRecord.Refusal refuses;
     /** The message with which a member refused this host's proposal, or null. */
     private String objection;
     /** The number of an edition that this host has failed to switch to, or 0. */
@@ -63,8 +63,8 @@ public final class EditionVote {
 
     private long missing;
     private StatefileSnapshot read;
-    private PoolWord[] words;
-    private PoolWord said;
+    private ConfigRecord[] words;
+    private ConfigRecord said;
     private boolean maySwitch;
     /** The last time at which this host held the same configuration that its agent runs. */
     private long levelNanos;
@@ -133,7 +133,7 @@ public final class EditionVote {
     public long unusedNumber() {
         long highest = Math.max(used, number(held));
         for (int host = 0; words != null && host < running.hostCount(); host++) {
-            PoolWord word = words[host];
+            ConfigRecord word = words[host];
             if (word != null) {
                 highest = Math.max(highest, number(word.held()));
                 highest = word.next() == null ? highest : Math.max(highest, number(word.next()));
@@ -149,7 +149,7 @@ public final class EditionVote {
 
     /** Returns whether the statefile shows that this host holds the {@link #held} configuration. */
     public boolean isShown() {
-        PoolWord shown = words == null ? null : words[self];
+        ConfigRecord shown = words == null ? null : words[self];
         return shown != null && number(shown.held()) == number(held);
     }
 
@@ -207,7 +207,7 @@ public final class EditionVote {
      * held that edition, because the member may yet follow the decision.
      */
     private boolean mayChangeDisk(int member) {
-        PoolWord word = words[member];
+        ConfigRecord word = words[member];
         if (word == null || !readsTheMirror(word.next())) {
             return word != null && readsTheMirror(word.held());
         }
@@ -278,7 +278,7 @@ public final class EditionVote {
      * Takes the result of a completed read. Both arguments belong to the caller and must stay valid until the next
      * read.
      */
-    public void read(StatefileSnapshot snapshot, PoolWord[] wordsOfHosts) {
+    public void read(StatefileSnapshot snapshot, ConfigRecord[] wordsOfHosts) {
         if (read == null) {
             resume(wordsOfHosts);
         }
@@ -290,13 +290,13 @@ public final class EditionVote {
 
     private void countHolders() {
         for (long rest = held == running ? HostSet.EMPTY : members; rest != 0; rest &= rest - 1) {
-            PoolWord word = words[HostSet.lowest(rest)];
+            ConfigRecord word = words[HostSet.lowest(rest)];
             holders |= word != null && number(word.held()) == number(held) ? Long.lowestOneBit(rest) : 0;
         }
     }
 
     /** Recovers what previous agents knew from the first read. */
-    private void resume(PoolWord[] found) {
+    private void resume(ConfigRecord[] found) {
         if (found[self] != null && isAfter(found[self].held())) {
             failed = number(found[self].held());
         }
@@ -308,7 +308,7 @@ public final class EditionVote {
     }
 
     /** Returns the configuration record for the section that is about to be written, or null if there is none. */
-    public PoolWord say(HostSection section) {
+    public ConfigRecord say(HostSection section) {
         members = HostSet.without(section.currentLiveset, self);
         boolean settled = read != null && isSettled(section);
         maySwitch = settled || read != null && isNobodyArmed(section);
@@ -382,13 +382,13 @@ public final class EditionVote {
         }
     }
 
-    private void follow(PoolWord word) {
+    private void follow(ConfigRecord word) {
         if (word != null && isAfter(word.held()) && (number(word.held()) != failed || word.running() == failed)) {
             hold(word.held());
         }
     }
 
-    private boolean isPromised(PoolWord word) {
+    private boolean isPromised(ConfigRecord word) {
         return word != null
                 && word.next() != null
                 && word.proposal() == promisedProposal
@@ -408,7 +408,7 @@ public final class EditionVote {
         int first = NOBODY;
         for (long rest = members; rest != 0 && first == NOBODY; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            PoolWord word = words[host];
+            ConfigRecord word = words[host];
             boolean proposes = word != null && word.next() != null && (word.proposal() & 63) == host;
             first = proposes && isAfter(word.next()) ? host : NOBODY;
         }
@@ -418,14 +418,14 @@ public final class EditionVote {
             promise(null, NO_PROPOSAL);
         } else {
             outbid |= wish != null;
-            PoolWord theirs = words[first];
+            ConfigRecord theirs = words[first];
             if (next != theirs.next()) {
                 answer(theirs);
             }
         }
     }
 
-    private void answer(PoolWord theirs) {
+    private void answer(ConfigRecord theirs) {
         String reason = refusal.apply(theirs.next());
         if (reason == null) {
             promise(theirs.next(), theirs.proposal());
@@ -435,7 +435,7 @@ public final class EditionVote {
             promise(null, NO_PROPOSAL);
         } else {
             promise(null, theirs.proposal());
-            refuses = new PoolWord.Refusal(number(theirs.next()), reason);
+            refuses = new ConfigRecord.Refusal(number(theirs.next()), reason);
         }
     }
 
@@ -448,7 +448,7 @@ public final class EditionVote {
             return;
         }
         for (int host = 0; host < running.hostCount(); host++) {
-            PoolWord word = words[host];
+            ConfigRecord word = words[host];
             boolean lives = word == null
                     ? number(held) == 0
                     : word.running() == number(held) && number(word.held()) == number(held);
@@ -481,7 +481,7 @@ public final class EditionVote {
         }
         for (long rest = members; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
-            PoolWord word = words[host];
+            ConfigRecord word = words[host];
             boolean promised = word != null
                     && word.proposal() == proposal
                     && word.next() != null
@@ -504,7 +504,7 @@ public final class EditionVote {
         }
     }
 
-    private PoolWord word() {
+    private ConfigRecord word() {
         // A change may take several editions, and is undone as a whole.
         PoolConfig earlier = held == running || running.edition().isUnderWay() ? before : running;
         if (number(held) == 0 && next == null && refuses == null) {
@@ -515,7 +515,7 @@ public final class EditionVote {
                 || said.proposal() != proposal
                 || !Objects.equals(said.refusal(), refuses)
                 || said.before() != earlier) {
-            said = new PoolWord(number(running), held, next, proposal, refuses, earlier);
+            said = new ConfigRecord(number(running), held, next, proposal, refuses, earlier);
         }
         return said;
     }

@@ -31,7 +31,7 @@ final class FreshLook {
             }
             boolean still = nowNanos - seen.movedNanos[host] > state.stallNanos();
             // A resumed agent knows nothing about the sections until its first cycle.
-            boolean isNew = host == state.self && seen.goesOnUnread();
+            boolean isNew = host == state.self && seen.resumesUnread();
             if (HostSet.contains(state.sfdomain, host) && (still || isNew)) {
                 unmoved = HostSet.with(unmoved, host);
             }

@@ -143,7 +143,7 @@ public final class LivesetState {
      * Takes over the liveset from the previous agent's last heartbeat. Hosts that the previous agent had accepted may
      * have joined since. Hosts that it was about to remove count until the next round.
      */
-    void goOn(long nowNanos, HeartbeatMessage said) {
+    void resume(long nowNanos, HeartbeatMessage said) {
         phase = Phase.STARTED;
         starting = false;
         current = said.currentLiveset;
@@ -156,7 +156,7 @@ public final class LivesetState {
         Arrays.fill(goneNanos, nowNanos);
         sr2 = said.sr2;
         ruledNanos = sr2 ? nowNanos : ruledNanos;
-        grace.goOn(nowNanos);
+        grace.resume(nowNanos);
         bursts++;
     }
 

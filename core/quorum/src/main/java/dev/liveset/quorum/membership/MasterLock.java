@@ -48,7 +48,7 @@ final class MasterLock {
      * Takes over the grants of this incarnation's previous agent. That agent's request is treated as withdrawn. A grant
      * stands until its holder's section has been read: granted twice, one request could get a grant after its end.
      */
-    void goOn(long formerGrants) {
+    void resume(long formerGrants) {
         grants = formerGrants;
         seen.lockRequest |= HostSet.without(formerGrants & state.all, state.self);
         late.onRequestTakenBack();

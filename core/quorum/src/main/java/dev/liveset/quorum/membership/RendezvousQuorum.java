@@ -58,12 +58,12 @@ public final class RendezvousQuorum implements QuorumEngine {
     }
 
     @Override
-    public void goOn(long nowNanos, HeartbeatMessage said, long lockGrants) {
+    public void resume(long nowNanos, HeartbeatMessage said, long lockGrants) {
         begun = true;
-        seen.goOn(nowNanos, said);
-        state.goOn(nowNanos, said);
-        start.goOn();
-        lock.goOn(lockGrants);
+        seen.resume(nowNanos, said);
+        state.resume(nowNanos, said);
+        start.resume();
+        lock.resume(lockGrants);
         if (Sightings.inFaultHandling(said.phase)) {
             faults.beginAgain(said.phase == Phase.FH4DONE.ordinal());
         }

@@ -2,8 +2,8 @@ package dev.liveset.quorum.membership;
 
 import dev.liveset.HostSet;
 import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.Arrays;
 
@@ -34,7 +34,7 @@ final class SectionOrder {
     /**
      * @param members the hosts whose order is kept. Any other may yet join with a lower incarnation
      */
-    void read(StatefileSnapshot snapshot, PoolWord[] words, long members) {
+    void read(StatefileSnapshot snapshot, ConfigRecord[] words, long members) {
         for (int host = 0; host < sequences.length; host++) {
             if (snapshot.status[host] != SectionStatus.VALID) {
                 continue;

@@ -145,7 +145,7 @@ public final class Sightings {
      * Like {@link #begin}, for an agent that resumes an incarnation. The ages in the previous agent's last heartbeat
      * are used unchanged, because the host could not observe anything in between.
      */
-    void goOn(long nowNanos, HeartbeatMessage said) {
+    void resume(long nowNanos, HeartbeatMessage said) {
         begin(nowNanos);
         resumed = true;
         for (int host = 0; host < hostCount; host++) {
@@ -171,7 +171,7 @@ public final class Sightings {
     }
 
     /** Returns whether this agent resumed an incarnation and has not yet read back one of its own writes. */
-    boolean goesOnUnread() {
+    boolean resumesUnread() {
         return resumed && moves[self] == 0;
     }
 
@@ -290,7 +290,7 @@ public final class Sightings {
         // A host whose writes fail, or whose reads lag, sees its section change, but cannot use the statefile.
         boolean isUnconfirmed = host == self && !besideXhad && (ownWriteFailed || beganNanos == NEVER);
         if (moved && !isUnconfirmed) {
-            if (host == self && goesOnUnread()) {
+            if (host == self && resumesUnread()) {
                 undoAging();
             }
             moves[host]++;

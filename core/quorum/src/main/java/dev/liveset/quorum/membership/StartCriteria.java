@@ -71,7 +71,7 @@ final class StartCriteria {
     }
 
     /** Skips the start, because the host is already in its liveset. */
-    void goOn() {
+    void resume() {
         stage = Stage.DONE;
     }
 

@@ -62,7 +62,7 @@ final class StorageGrace {
     }
 
     /** A resumed agent knows no more of an outage than that it was going on. */
-    void goOn(long nowNanos) {
+    void resume(long nowNanos) {
         lost = state.sr2 ? state.current : HostSet.EMPTY;
         cycleNanos[state.self] = seen.movedNanos[state.self];
         timelyNanos = nowNanos;

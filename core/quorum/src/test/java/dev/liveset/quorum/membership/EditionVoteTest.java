@@ -11,8 +11,8 @@ import dev.liveset.StatefilePlace;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolSteps;
 import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class EditionVoteTest {
     private final PoolConfig second = pool.withEdition(pool.edition().following(pool, 2));
     private EditionVote vote = new EditionVote(pool, 0, next -> null, next -> true);
     private final StatefileSnapshot snapshot = new StatefileSnapshot(3);
-    private final PoolWord[] words = new PoolWord[3];
+    private final ConfigRecord[] words = new ConfigRecord[3];
 
     EditionVoteTest() {
         for (int host = 0; host < 3; host++) {
@@ -48,7 +48,7 @@ class EditionVoteTest {
     void shouldKeepItsPromiseWhenALateWriteShowsAnotherDecision() {
         promiseSecondAndSeeFirstHeld();
 
-        words[2] = new PoolWord(0, second, null, 0);
+        words[2] = new ConfigRecord(0, second, null, 0);
 
         assertEquals(second, cycles().held());
     }
@@ -66,16 +66,16 @@ class EditionVoteTest {
     void shouldKeepItsPromiseWhenTheProposersOwnLateWriteShowsAnotherDecision() {
         snapshot.section[2].longSequence = 20;
         cycle();
-        words[2] = new PoolWord(0, pool, second, OF_HOST_2);
+        words[2] = new ConfigRecord(0, pool, second, OF_HOST_2);
         assertEquals(second, cycle().next());
 
         snapshot.section[2].longSequence = 10;
-        words[2] = new PoolWord(0, first, null, 0);
+        words[2] = new ConfigRecord(0, first, null, 0);
         cycles();
         assertEquals(pool, vote.held());
 
         snapshot.section[2].longSequence = 30;
-        words[2] = new PoolWord(0, second, null, 0);
+        words[2] = new ConfigRecord(0, second, null, 0);
         assertEquals(second, cycles().held());
     }
 
@@ -83,11 +83,11 @@ class EditionVoteTest {
     @Test
     void shouldNotFollowADecisionThatOnlyOneSectionShows() {
         cycles();
-        words[2] = new PoolWord(0, first, null, 0);
+        words[2] = new ConfigRecord(0, first, null, 0);
         cycle();
         assertEquals(pool, vote.held());
 
-        words[2] = new PoolWord(0, second, null, 0);
+        words[2] = new ConfigRecord(0, second, null, 0);
         assertEquals(second, cycles().held());
     }
 
@@ -95,7 +95,7 @@ class EditionVoteTest {
     @Test
     void shouldSwitchOnlyWhenEveryMemberHoldsTheDecision() {
         cycle();
-        words[2] = new PoolWord(0, first, null, 0);
+        words[2] = new ConfigRecord(0, first, null, 0);
         cycles();
         cycle();
         assertTrue(vote.isAhead());
@@ -110,7 +110,7 @@ class EditionVoteTest {
     @Test
     void shouldSwitchInAnUnsettledLivesetOnlyIfNoMemberIsArmed() {
         cycle();
-        words[1] = new PoolWord(0, first, null, 0);
+        words[1] = new ConfigRecord(0, first, null, 0);
         words[2] = words[1];
         cycles();
         snapshot.section[0].proposedLiveset = 0b011;
@@ -147,12 +147,12 @@ class EditionVoteTest {
     @Test
     void shouldDeferJoinsWhileAMemberMayFollowTheDecisionOfItsPredecessor() {
         PoolConfig turn = voteDuringMove();
-        words[0] = new PoolWord(0, turn, null, 0);
-        words[1] = new PoolWord(0, vote.held(), turn, OF_HOST_0);
+        words[0] = new ConfigRecord(0, turn, null, 0);
+        words[1] = new ConfigRecord(0, vote.held(), turn, OF_HOST_0);
         cycle();
         assertTrue(vote.defersJoins());
 
-        words[1] = new PoolWord(0, vote.held(), null, 0);
+        words[1] = new ConfigRecord(0, vote.held(), null, 0);
         cycle();
 
         assertFalse(vote.defersJoins());
@@ -162,12 +162,12 @@ class EditionVoteTest {
     void shouldNotDeferJoinsForAPromiseThatOutlastsItsProposal() {
         PoolConfig turn = voteDuringMove();
         snapshot.section[0].proposedLiveset = 0b011; // The pool is not settled, so this host does not vote.
-        words[1] = new PoolWord(0, vote.held(), turn, OF_HOST_2);
+        words[1] = new ConfigRecord(0, vote.held(), turn, OF_HOST_2);
         words[2] = words[1];
         cycle();
         assertTrue(vote.defersJoins());
 
-        words[2] = new PoolWord(0, vote.held(), null, 0);
+        words[2] = new ConfigRecord(0, vote.held(), null, 0);
         cycle();
 
         assertFalse(vote.defersJoins());
@@ -194,26 +194,26 @@ class EditionVoteTest {
         cycle();
         assertEquals(HostSet.EMPTY, vote.unwelcomeHosts());
 
-        words[1] = new PoolWord(0, decided, null, 0);
+        words[1] = new ConfigRecord(0, decided, null, 0);
         assertEquals(decided, cycles().held());
         return vote.unwelcomeHosts();
     }
 
     private void promiseSecondAndSeeFirstHeld() {
         cycle();
-        words[2] = new PoolWord(0, pool, second, OF_HOST_2);
+        words[2] = new ConfigRecord(0, pool, second, OF_HOST_2);
         assertEquals(second, cycle().next());
-        words[1] = new PoolWord(0, first, null, 0);
+        words[1] = new ConfigRecord(0, first, null, 0);
         assertEquals(pool, cycles().held());
     }
 
     /** A decision counts when two sections have shown it. */
-    private PoolWord cycles() {
+    private ConfigRecord cycles() {
         cycle();
         return cycle();
     }
 
-    private PoolWord cycle() {
+    private ConfigRecord cycle() {
         for (HostSection section : snapshot.section) {
             section.longSequence++;
         }

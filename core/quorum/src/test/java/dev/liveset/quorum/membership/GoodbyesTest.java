@@ -20,7 +20,7 @@ class GoodbyesTest {
         HeartbeatMessage said = beat(0, 1, 0b011, 0b011);
         said.sinceHeartbeatMillis[2] = -1;
         said.sinceStatefileMillis[2] = -1;
-        quorum.goOn(NOW, said, 0);
+        quorum.resume(NOW, said, 0);
         quorum.advance(NOW);
     }
 

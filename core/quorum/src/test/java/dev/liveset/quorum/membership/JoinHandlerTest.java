@@ -49,7 +49,7 @@ public class JoinHandlerTest {
                 QuorumPools.beat(0, 0b011, 0b011, 0b011, 0b011, Phase.STARTED.ordinal(), false, false, false, 100);
         Arrays.fill(last.sinceHeartbeatMillis, 0);
         Arrays.fill(last.sinceStatefileMillis, 0);
-        resumed.quorum.goOn(0, last, 0);
+        resumed.quorum.resume(0, last, 0);
         resumed.crash(1);
         resumed.comeBack(2);
 

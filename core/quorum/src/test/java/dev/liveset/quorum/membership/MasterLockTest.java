@@ -70,7 +70,7 @@ public class MasterLockTest {
     /** The counter-example that lock.pml finds without the rule READ_BEFORE_REVOKING. */
     @Test
     void shouldKeepThePreviousAgentsGrantUntilItHasReadItsHolder() {
-        lock.goOn(~state.all | 0b001);
+        lock.resume(~state.all | 0b001);
         lock.advance();
         assertEquals(0b001, grants());
 

@@ -57,7 +57,7 @@ public final class MaintenanceGate {
         this.drain = drain;
         this.settings = settings;
         this.wake = wake;
-        state = settings.goesOn() ? State.OPEN : State.READING;
+        state = settings.resumes() ? State.OPEN : State.READING;
     }
 
     /** Whether the start may begin. Until then, all region reads and VM listings are delivered to this class. */

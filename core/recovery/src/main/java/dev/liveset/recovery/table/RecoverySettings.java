@@ -73,7 +73,7 @@ public record RecoverySettings(
      * Returns whether this agent process continues the run of a previous agent process, without a reboot, instead of
      * joining the pool as a new run. See <a href="{@docRoot}/manual/RECOVERY.html">RECOVERY</a>.
      */
-    public boolean goesOn() {
+    public boolean resumes() {
         return formerRegion > 0;
     }
 

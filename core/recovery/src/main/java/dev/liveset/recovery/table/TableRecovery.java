@@ -378,7 +378,7 @@ public final class TableRecovery implements VmRecovery {
 
     @Override
     public boolean hostsPoolVms() {
-        if (settings.goesOn() && !start.isTaken()) {
+        if (settings.resumes() && !start.isTaken()) {
             return true; // The previous agent's claims are not known yet.
         }
         return own.hasPoolVms();

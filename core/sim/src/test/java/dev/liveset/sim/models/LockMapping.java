@@ -27,10 +27,10 @@ final class LockMapping implements Mapping {
         self = config.self();
         peers = HostSet.without(config.pool().allHosts(), self);
         lines = new Lines(self, "lock");
-        grants = config.goesOn() == null ? peers : config.goesOn().lockGrants & peers;
+        grants = config.resumed() == null ? peers : config.resumed().lockGrants & peers;
         lines.add("grants", grants);
-        if (config.goesOn() != null) {
-            onLiveset(config.goesOn().said.currentLiveset);
+        if (config.resumed() != null) {
+            onLiveset(config.resumed().said.currentLiveset);
             lines.add("withdraw");
         }
     }

@@ -25,7 +25,7 @@ final class RebuildMapping implements Mapping {
     RebuildMapping(AgentConfig config, HighWaterMark mark, QuorumView quorum) {
         this.config = config;
         this.quorum = quorum;
-        remembered = config.goesOn() == null ? mark.manifest() : null;
+        remembered = config.resumed() == null ? mark.manifest() : null;
         lines = new Lines(config.self(), "rebuild");
     }
 

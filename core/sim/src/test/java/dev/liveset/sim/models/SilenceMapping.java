@@ -59,10 +59,10 @@ final class SilenceMapping implements Mapping {
         if (!begun) {
             begun = true;
             toldMicros = nowMicros;
-            boolean resumes = config.goesOn() != null;
-            add("armed", resumes ? timeoutMicros + age(config.goesOn().deadlineNanos) : OLD_MICROS);
+            boolean resumes = config.resumed() != null;
+            add("armed", resumes ? timeoutMicros + age(config.resumed().deadlineNanos) : OLD_MICROS);
             if (resumes) {
-                add("inherited", age(config.goesOn().facts.readBackNanos));
+                add("inherited", age(config.resumed().facts.readBackNanos));
             }
         }
         if (event instanceof Event.PacketReceived packet) {

@@ -16,7 +16,7 @@ import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.Probe;
 import dev.liveset.recovery.table.VmSetting;
 import dev.liveset.statefile.sections.BootRecord;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ class ReleasedRecordingsTest {
                 new Event.LossHandled(new BootRecord(1, 2, 3, BootRecord.End.WATCHDOG, false)),
                 new Event.VmStarted(VM, 3, CallOutcome.FAILED, "locked", true),
                 new ChangeInput.YieldMaster(4, 5),
-                new ChangeInput.Records(Map.of(1, new PoolWord(0, held, null, 0))),
+                new ChangeInput.Records(Map.of(1, new ConfigRecord(0, held, null, 0))),
                 new Event.SuspensionWanted(6, 7)));
         assertIterableEquals(expected, seen);
     }

@@ -11,7 +11,7 @@ import dev.liveset.internal.Phase;
  * host's next agent uses it to resume the same incarnation; see <a href="{@docRoot}/manual/RECOVERY.html">RECOVERY</a>.
  * One instance is reused.
  */
-public final class LifeNote {
+public final class ResumeRecord {
     /** The incarnation to resume. */
     public long incarnation;
     /** How many times this incarnation has been resumed so far. */
@@ -74,14 +74,14 @@ public final class LifeNote {
      * reset.
      */
     public boolean awaitsReset(int self, long nowNanos) {
-        return deadlineNanos != 0 && nowNanos - deadlineNanos < 0 && !mayBeDisarmed(self) && !mayGoOn(self, nowNanos);
+        return deadlineNanos != 0 && nowNanos - deadlineNanos < 0 && !mayBeDisarmed(self) && !mayResume(self, nowNanos);
     }
 
     /**
      * Returns whether a new agent may resume this incarnation now. The host must have been online, and the
      * {@link ReplacementRule} must allow it.
      */
-    public boolean mayGoOn(int self, long nowNanos) {
+    public boolean mayResume(int self, long nowNanos) {
         return !fenced
                 && deadlineNanos != 0
                 && nowNanos - deadlineNanos < 0

@@ -12,11 +12,11 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.PoolConfigText;
-import dev.liveset.codec.section.PoolWordCodec;
 import dev.liveset.internal.Edition;
 import dev.liveset.internal.PoolSteps;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,10 +25,10 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-class PoolWordCodecTest {
+class ConfigRecordCodecTest {
     private final CheckedMemory memory = CheckedMemory.allocate(2 * CheckedMemory.PAGE_BYTES);
-    private final PoolWordCodec codec =
-            new PoolWordCodec(PoolKeys.of(new byte[16]).seal());
+    private final ConfigRecordCodec codec =
+            new ConfigRecordCodec(PoolKeys.of(new byte[16]).seal());
 
     private static PoolConfig pool(int hosts, String name, int networks) {
         Random random = new Random(1);
@@ -49,7 +49,7 @@ class PoolWordCodecTest {
                 PoolConfig.Mode.STRICT);
     }
 
-    private PoolWord writtenAndRead(PoolWord word) {
+    private ConfigRecord writtenAndRead(ConfigRecord word) {
         codec.encode(word, memory, CheckedMemory.PAGE_BYTES);
         return codec.decode(memory, CheckedMemory.PAGE_BYTES);
     }
@@ -74,7 +74,7 @@ class PoolWordCodecTest {
         PoolConfig held = full.withoutHost(last.id())
                 .withHost(new HostConfig(new HostId("0".repeat(32)), "new", last.addresses()));
 
-        PoolWord found = writtenAndRead(new PoolWord(3, held, held.withoutHost(held.idOf(0)), 1));
+        ConfigRecord found = writtenAndRead(new ConfigRecord(3, held, held.withoutHost(held.idOf(0)), 1));
 
         assertSame(held, found.held());
         assertEquals(63, found.next().indexOf(held.idOf(63)));
@@ -97,7 +97,7 @@ class PoolWordCodecTest {
         PoolConfig held = pool(64, "host-number-", 2);
         PoolConfig next = held.withEdition(new Edition(7, 3, -5, TimingPresets.patient()));
 
-        PoolWord found = writtenAndRead(new PoolWord(3, held, next, 1L << 50 | 63));
+        ConfigRecord found = writtenAndRead(new ConfigRecord(3, held, next, 1L << 50 | 63));
 
         assertSame(held, found.held());
         assertSame(next, found.next());
@@ -117,7 +117,7 @@ class PoolWordCodecTest {
                 TimingPresets.fast(),
                 PoolConfig.Mode.STRICT);
 
-        PoolWord found = writtenAndRead(new PoolWord(0, pool, null, 0));
+        ConfigRecord found = writtenAndRead(new ConfigRecord(0, pool, null, 0));
 
         assertSame(pool, found.held());
         assertEquals(0b010, found.held().vacantPlaces());
@@ -126,31 +126,32 @@ class PoolWordCodecTest {
 
     @Test
     void shouldBelieveNoDamagedAndNoForgedWord() {
-        PoolWord word = new PoolWord(1, pool(3, "h", 1), null, 0);
+        ConfigRecord word = new ConfigRecord(1, pool(3, "h", 1), null, 0);
         codec.encode(word, memory, 0);
-        assertNull(new PoolWordCodec(PoolKeys.of("another secret of the pool".getBytes(StandardCharsets.UTF_8))
+        assertNull(new ConfigRecordCodec(PoolKeys.of("another secret of the pool".getBytes(StandardCharsets.UTF_8))
                         .seal())
                 .decode(memory, 0));
-        for (int at = PoolWordCodec.AT; at < PoolWordCodec.AT + 100; at++) {
+        for (int at = ConfigRecordCodec.AT; at < ConfigRecordCodec.AT + 100; at++) {
             byte before = memory.getByte(at);
             memory.putByte(at, (byte) (before ^ 4));
-            boolean unused = at - PoolWordCodec.AT >= 60 && at - PoolWordCodec.AT < 64;
-            assertEquals(unused, codec.decode(memory, 0) != null, "byte " + (at - PoolWordCodec.AT));
+            boolean unused = at - ConfigRecordCodec.AT >= 60 && at - ConfigRecordCodec.AT < 64;
+            assertEquals(unused, codec.decode(memory, 0) != null, "byte " + (at - ConfigRecordCodec.AT));
             memory.putByte(at, before);
         }
         codec.encode(null, memory, 0);
         assertNull(codec.decode(memory, 0));
-        assertEquals(0, PoolWordCodec.mark(memory, 0));
+        assertEquals(0, ConfigRecordCodec.mark(memory, 0));
     }
 
     @Test
     void shouldWriteNoTextThatAReaderWouldCutOff() {
         PoolConfig pool = pool(32, "h".repeat(1_000), 1);
 
-        assertThrows(LivesetException.class, () -> PoolWordCodec.requireRoom(pool, pool));
-        assertThrows(LivesetException.class, () -> PoolWordCodec.content(new PoolWord(0, pool, pool, 1)));
+        assertThrows(LivesetException.class, () -> ConfigRecordCodec.requireRoom(pool, pool));
+        assertThrows(LivesetException.class, () -> ConfigRecordCodec.content(new ConfigRecord(0, pool, pool, 1)));
         assertSame(
-                pool, writtenAndRead(new PoolWord(0, pool, null, 0, null, pool)).held());
+                pool,
+                writtenAndRead(new ConfigRecord(0, pool, null, 0, null, pool)).held());
     }
 
     @Test
@@ -168,7 +169,7 @@ class PoolWordCodecTest {
                 TimingPresets.fast(),
                 PoolConfig.Mode.STRICT);
 
-        assertThrows(LivesetException.class, () -> PoolWordCodec.content(new PoolWord(0, pool, null, 0)));
-        assertThrows(LivesetException.class, () -> PoolWordCodec.requireRoom(pool, pool));
+        assertThrows(LivesetException.class, () -> ConfigRecordCodec.content(new ConfigRecord(0, pool, null, 0)));
+        assertThrows(LivesetException.class, () -> ConfigRecordCodec.requireRoom(pool, pool));
     }
 }

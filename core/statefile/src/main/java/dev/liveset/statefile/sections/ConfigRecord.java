@@ -15,7 +15,7 @@ import dev.liveset.PoolConfig;
  * @param refusal why the host refuses the proposed edition, or null if it does not
  * @param before the configuration before the change that led to {@code held}, or null if the host does not know it
  */
-public record PoolWord(
+public record ConfigRecord(
         long running, PoolConfig held, PoolConfig next, long proposal, Refusal refusal, PoolConfig before) {
     /**
      * A host's reason for refusing a proposed configuration.
@@ -26,7 +26,7 @@ public record PoolWord(
     public record Refusal(long edition, String reason) {}
 
     /** Creates a record without a refusal and without the earlier configuration. */
-    public PoolWord(long running, PoolConfig held, PoolConfig next, long proposal) {
+    public ConfigRecord(long running, PoolConfig held, PoolConfig next, long proposal) {
         this(running, held, next, proposal, null, null);
     }
 }

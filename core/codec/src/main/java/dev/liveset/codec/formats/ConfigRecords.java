@@ -1,15 +1,15 @@
 package dev.liveset.codec.formats;
 
+import dev.liveset.statefile.sections.ConfigRecord;
 import dev.liveset.statefile.sections.HostSection;
-import dev.liveset.statefile.sections.PoolWord;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.io.IOException;
 
 /**
- * The callbacks through which a host receives every host's configuration record ({@link PoolWord}) and supplies its
+ * The callbacks through which a host receives every host's configuration record ({@link ConfigRecord}) and supplies its
  * own. They are called on the statefile thread.
  */
-public interface PoolWords {
+public interface ConfigRecords {
     /**
      * Called before each read of the statefile, even while reads are failing. It may
      * {@link StatefileStore#use switch disks}.
@@ -23,11 +23,11 @@ public interface PoolWords {
      *     the next read
      * @throws IOException to have the read treated as failed
      */
-    void read(StatefileSnapshot snapshot, PoolWord[] words) throws IOException;
+    void read(StatefileSnapshot snapshot, ConfigRecord[] words) throws IOException;
 
     /**
      * Returns the configuration record for the section that is about to be written, or null if there is none. Must
      * return the same object while the record is unchanged.
      */
-    PoolWord say(HostSection section);
+    ConfigRecord say(HostSection section);
 }

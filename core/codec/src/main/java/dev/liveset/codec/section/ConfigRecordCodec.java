@@ -5,7 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.bytes.Seal;
 import dev.liveset.codec.bytes.TrailerLayout;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * Encodes the configuration record ({@link PoolWord}) that follows the trailer of a host section, in little-endian
+ * Encodes the configuration record ({@link ConfigRecord}) that follows the trailer of a host section, in little-endian
  * order. It is all zeros while the pool has its first configuration and no change is proposed.
  *
  * <pre>
@@ -30,7 +30,7 @@ import java.util.zip.Inflater;
  * <p>The content is the text of the held configuration. The next configuration, a refusal or the previous configuration
  * may follow it. Older releases read the last two as "no next configuration".
  */
-public final class PoolWordCodec {
+public final class ConfigRecordCodec {
     /** The record's offset in a host section. */
     public static final int AT = HostSectionLayout.TRAILER + TrailerLayout.BYTES;
 
@@ -58,12 +58,12 @@ public final class PoolWordCodec {
 
     private PoolConfig held;
     private PoolConfig next;
-    private PoolWord.Refusal refusal;
+    private ConfigRecord.Refusal refusal;
     private PoolConfig before;
     /** The recent configurations by their text. During a change, the records differ but have these in common. */
     private final Map<String, PoolConfig> configs = new HashMap<>();
 
-    public PoolWordCodec(Seal seal) {
+    public ConfigRecordCodec(Seal seal) {
         this.seal = seal;
     }
 
@@ -78,7 +78,7 @@ public final class PoolWordCodec {
     }
 
     /** Writes the record. Throws {@link LivesetException} if it does not fit in the section. */
-    public void encode(PoolWord word, CheckedMemory memory, int section) {
+    public void encode(ConfigRecord word, CheckedMemory memory, int section) {
         int at = section + AT;
         memory.zero(at, CONTENT + MOST_BYTES);
         if (word == null) {
@@ -109,7 +109,7 @@ public final class PoolWordCodec {
     }
 
     /** Returns the record's deflated content. Throws {@link LivesetException} if it does not fit in a section. */
-    public static byte[] content(PoolWord word) {
+    public static byte[] content(ConfigRecord word) {
         String held = PoolConfigText.of(word.held());
         String rest = rest(word);
         byte[] content = deflate(rest == null ? held : held + AND_NEXT + rest);
@@ -122,7 +122,7 @@ public final class PoolWordCodec {
         return content;
     }
 
-    private static String rest(PoolWord word) {
+    private static String rest(ConfigRecord word) {
         if (word.next() != null) {
             return PoolConfigText.of(word.next());
         }
@@ -153,7 +153,7 @@ public final class PoolWordCodec {
     }
 
     /** Decodes the section's configuration record. Returns null if it is missing, damaged, forged or unreadable. */
-    public PoolWord decode(CheckedMemory memory, int section) {
+    public ConfigRecord decode(CheckedMemory memory, int section) {
         int at = section + AT;
         int length = memory.getInt(at + LENGTH);
         if (memory.getInt(at + MAGIC) != MAGIC_VALUE
@@ -170,15 +170,16 @@ public final class PoolWordCodec {
             held = config(end < 0 ? text : text.substring(0, end));
             String rest = end < 0 ? "" : text.substring(end + AND_NEXT.length());
             Matcher refused = REFUSED.matcher(rest);
-            refusal =
-                    refused.matches() ? new PoolWord.Refusal(Long.parseLong(refused.group(1)), refused.group(2)) : null;
+            refusal = refused.matches()
+                    ? new ConfigRecord.Refusal(Long.parseLong(refused.group(1)), refused.group(2))
+                    : null;
             before = rest.startsWith(BEFORE) ? config(rest.substring(BEFORE.length())) : null;
             next = rest.isEmpty() || refusal != null || before != null ? null : config(rest);
             lastContent = content;
         }
         return held == null
                 ? null
-                : new PoolWord(
+                : new ConfigRecord(
                         memory.getLong(at + RUNNING), held, next, memory.getLong(at + PROPOSAL), refusal, before);
     }
 

@@ -2,20 +2,20 @@ package dev.liveset.codec.formats;
 
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.GlobalSectionLayout;
-import dev.liveset.codec.section.PoolWordCodec;
-import dev.liveset.statefile.sections.PoolWord;
+import dev.liveset.statefile.sections.ConfigRecord;
 
 /**
- * Converts a configuration record ({@link PoolWord}) to and from the content of a local file. The file has the format
+ * Converts a configuration record ({@link ConfigRecord}) to and from the content of a local file. The file has the format
  * of an unsigned section that holds nothing else.
  */
-public final class PoolWordFile {
+public final class ConfigRecordFile {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
 
-    private PoolWordFile() {}
+    private ConfigRecordFile() {}
 
-    public static byte[] encode(PoolWord word) {
+    public static byte[] encode(ConfigRecord word) {
         try (CheckedMemory page = CheckedMemory.allocate(SECTION)) {
             codec().encode(word, page, 0);
             byte[] bytes = new byte[SECTION];
@@ -25,7 +25,7 @@ public final class PoolWordFile {
     }
 
     /** Decodes a configuration record. Returns null if the bytes are damaged. */
-    public static PoolWord decode(byte[] bytes) {
+    public static ConfigRecord decode(byte[] bytes) {
         if (bytes.length != SECTION) {
             return null;
         }
@@ -35,7 +35,7 @@ public final class PoolWordFile {
         }
     }
 
-    private static PoolWordCodec codec() {
-        return new PoolWordCodec(PoolKeys.none().seal()); // The file must outlast a change of the pool's key.
+    private static ConfigRecordCodec codec() {
+        return new ConfigRecordCodec(PoolKeys.none().seal()); // The file must outlast a change of the pool's key.
     }
 }
