@@ -46,6 +46,10 @@ public final class JournalLog {
     private final Map<Integer, NavigableMap<Long, Positioned>> byAuthor = new TreeMap<>();
     private final Map<String, JournalEntry> byTopic = new LinkedHashMap<>();
     private final Map<String, NavigableSet<JournalEntry>> allOfTopic = new HashMap<>();
+
+    /** The {@link Repetitions#namers} of the few topics that have any. */
+    private final Map<String, Map<JournalEntry, JournalEntry>> namers = new HashMap<>();
+
     private final long[] stamps = new long[HostSet.MAX_HOSTS];
 
     /**
@@ -72,7 +76,21 @@ public final class JournalLog {
         if (beforeComparing != null && self != JournalEntry.LOCAL) {
             beforeComparing.putIfAbsent(self, stamps[self]);
         }
-        append(draft.stamped(self, stamp, newestOf(self)).fitted(), nowMillis);
+        JournalEntry entry = (isKnown(draft) ? draft.with(Field.EPOCH, null) : draft).with(Field.ID, null);
+        append(entry.stamped(self, stamp, newestOf(self)).fitted(), nowMillis);
+    }
+
+    private boolean isKnown(JournalEntry draft) {
+        if (draft.uniqueEvent().isEmpty()) {
+            return draft.repeats(byTopic.get(draft.topic()));
+        }
+        Repetitions repetitions = new Repetitions();
+        entriesOf(draft.topic()).forEach(repetitions::isNews);
+        return !repetitions.isNews(draft);
+    }
+
+    private NavigableSet<JournalEntry> entriesOf(String topic) {
+        return allOfTopic.getOrDefault(topic, Collections.emptyNavigableSet());
     }
 
     private long newestOf(int author) {
@@ -160,8 +178,6 @@ public final class JournalLog {
         JournalEntry state = byTopic.get(topic);
         // A former master's last entries can arrive after its successor's. They must not turn a reader's state back.
         boolean isLate = state != null && order(entry, state) < 0;
-        Positioned shown = isLate ? gap(entry.millis(), position) : event;
-        byPosition.put(position, new Item(event, entry.repeats(state) ? null : shown));
         if (!isLate && !topic.isEmpty()) {
             byTopic.put(topic, entry);
         }
@@ -171,6 +187,10 @@ public final class JournalLog {
                 allOfTopic
                         .computeIfAbsent(topic, any -> new TreeSet<>(JournalLog::order))
                         .add(entry);
+                if (state != null && (isLate || mayRepeat(entry, state))) {
+                    Map<JournalEntry, JournalEntry> found = Repetitions.namers(entriesOf(topic));
+                    namers.compute(topic, (any, old) -> found.isEmpty() ? null : found);
+                }
             }
             skipped.remove(entry.author(), entry.stamp());
             Long awaited = skipped.get(entry.author());
@@ -180,7 +200,28 @@ public final class JournalLog {
                 stamps[entry.author()] = entry.stamp();
             }
         }
+        Positioned shown = isLate ? gap(entry.millis(), position) : event;
+        Map<JournalEntry, JournalEntry> ofTopic = namersOf(entry);
+        boolean isRepetition = entry.repeats(state) || ofTopic.containsKey(entry) || ofTopic.containsValue(entry);
+        byPosition.put(position, new Item(event, isRepetition ? null : shown));
         history = null;
+    }
+
+    /** A unique event may repeat any earlier entry, and the one after it what has followed that. */
+    private static boolean mayRepeat(JournalEntry entry, JournalEntry state) {
+        return entry.repeats(state)
+                || !entry.uniqueEvent().isEmpty()
+                || !state.uniqueEvent().isEmpty();
+    }
+
+    private Map<JournalEntry, JournalEntry> namersOf(JournalEntry entry) {
+        return namers.isEmpty() ? Map.of() : namers.getOrDefault(entry.topic(), Map.of());
+    }
+
+    /** Returns the event with the id under which readers know it. */
+    private Positioned named(Positioned event) {
+        JournalEntry namer = namersOf(event.entry).get(event.entry);
+        return namer == null ? event : new Positioned(event.entry.with(Field.ID, namer.eventId()), event.position);
     }
 
     private static int order(JournalEntry one, JournalEntry other) {
@@ -225,6 +266,8 @@ public final class JournalLog {
             allOfTopic.computeIfPresent(
                     event.entry.topic(), (topic, all) -> all.remove(event.entry) && all.isEmpty() ? null : all);
         }
+        namers.computeIfPresent(
+                event.entry.topic(), (topic, all) -> all.remove(event.entry) != null && all.isEmpty() ? null : all);
         noteDropped(event.position());
     }
 
@@ -264,7 +307,7 @@ public final class JournalLog {
                 if (found.size() == most || !isWanted.test(event.entry)) {
                     break;
                 }
-                found.add(event);
+                found.add(named(event));
             }
         });
         return found;
@@ -274,8 +317,7 @@ public final class JournalLog {
     synchronized List<JournalEntry> about(
             String topic, Predicate<JournalEntry> isWanted, Predicate<JournalEntry> isEnough) {
         List<JournalEntry> found = new ArrayList<>();
-        for (JournalEntry entry :
-                allOfTopic.getOrDefault(topic, Collections.emptyNavigableSet()).descendingSet()) {
+        for (JournalEntry entry : entriesOf(topic).descendingSet()) {
             if (isWanted.test(entry)) {
                 found.add(entry);
                 if (isEnough.test(entry)) {
@@ -302,6 +344,7 @@ public final class JournalLog {
         byPosition.tailMap(from, false).values().stream()
                 .map(Item::shown)
                 .filter(Objects::nonNull)
+                .map(this::named)
                 .forEach(events::add);
         return Collections.unmodifiableList(events);
     }
@@ -323,7 +366,7 @@ public final class JournalLog {
                 if (topic.isEmpty()
                         || topics.computeIfAbsent(topic, any -> new Repetitions())
                                 .isNews(event.entry)) {
-                    distinct.add(event);
+                    distinct.add(named(event));
                 }
             }
             history = Collections.unmodifiableList(distinct);

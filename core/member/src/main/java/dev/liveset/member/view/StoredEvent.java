@@ -30,9 +30,7 @@ public final class StoredEvent {
     public static JournalEvent of(Positioned stored) {
         JournalEntry entry = stored.entry();
         JournalEvent event = new JournalEvent(
-                entry.stamp() == 0
-                        ? "local-" + entry.millis() + "-" + stored.position()
-                        : entry.stamp() + "-" + entry.get(Field.BY),
+                entry.stamp() == 0 ? "local-" + entry.millis() + "-" + stored.position() : entry.eventId(),
                 stored.position(),
                 entry.type(),
                 Instant.ofEpochMilli(entry.millis()),

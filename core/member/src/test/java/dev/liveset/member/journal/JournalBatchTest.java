@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class JournalBatchTest {
     private static final String POOL = "c".repeat(32);
@@ -53,6 +56,53 @@ class JournalBatchTest {
     void shouldFindAnOlderEventThatTheFirstHostLacked() {
         assertEquals(List.of(1L, 3L), read(host(entry(0, 1, 0), entry(0, 3, 1))));
         assertEquals(List.of(2L, 4L), read(host(entry(1, 2, 0), entry(1, 4, 2), entry(0, 1, 0), entry(0, 3, 1))));
+    }
+
+    /** An epoch of -1 is that of a host that is not master, or that has known the first entry. */
+    @ParameterizedTest
+    @CsvSource({"1, 2, 2-", "1, 1, 2-", "-1, 0, 2-", "2, 1, 1-", "1, -1, 1-", "-1, -1, 1-"})
+    void shouldGiveAChangeTheIdOfTheLaterMasterInAnyOrderOfArrival(long firstEpoch, long secondEpoch, String id) {
+        JournalEntry first = entry(0, 1, 0, JournalEvent.Type.HOST_FAILED)
+                .with(JournalEntry.Field.EPOCH, firstEpoch < 0 ? null : firstEpoch);
+        JournalEntry second = entry(1, 2, 0, JournalEvent.Type.HOST_FAILED)
+                .with(JournalEntry.Field.EPOCH, secondEpoch < 0 ? null : secondEpoch);
+
+        for (JournalLog log : List.of(host(first, second), host(second, first))) {
+            JournalBatch batch = JournalBatch.between(cursor, JournalCursor.at(Long.MAX_VALUE, log, POOL), log);
+            assertEquals(List.of(id), ids(batch.events()));
+            assertEquals(List.of(id), ids(log.history()));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HOST_FAILED", "VM_ADDED"})
+    void shouldKeepTheIdOfAChangeThatAMasterRepeatsKnowingly(JournalEvent.Type type) {
+        JournalLog log = host(entry(0, 1, 0, type));
+
+        log.record(1, JournalEntry.of(type, 0, "").with(JournalEntry.Field.EPOCH, 2), 0);
+
+        assertEquals(List.of("1-"), ids(log.history()));
+    }
+
+    @Test
+    void shouldGiveALossAndItsRestartOneIdEach() {
+        List<JournalEvent.Type> types = List.of(JournalEvent.Type.VM_LOST, JournalEvent.Type.VM_RESTARTED);
+        List<JournalEntry> all = IntStream.range(0, 4)
+                .mapToObj(at -> entry(at / 2, at + 1, at % 2 == 0 ? 0 : at, types.get(at % 2))
+                        .with(JournalEntry.Field.PERMIT, "1.1")
+                        .with(JournalEntry.Field.EPOCH, 1 + at / 2))
+                .toList();
+        JournalLog former = host(all.get(0), all.get(1), all.get(2), all.get(3));
+        JournalLog next = host(all.get(2), all.get(3), all.get(0), all.get(1));
+
+        for (JournalLog log : List.of(former, next)) {
+            assertEquals(List.of("3-", "4-"), ids(log.history()));
+            assertEquals(List.of("3-", "4-"), ids(log.after(0, 0)));
+        }
+    }
+
+    private static List<String> ids(List<Positioned> events) {
+        return events.stream().map(event -> event.entry().eventId()).toList();
     }
 
     @Test

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -221,6 +223,38 @@ class ListenerTimingTest extends ShippedPool {
 
         assertEquals(first, matching.get());
         assertTrue(pool.member("h3").journal().history().containsAll(first));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"power-off", "cut-network"})
+    void shouldKeepTheIdOfAChangeWhenAFormerMasterReturnsWithItsOwnRecord(String fault) {
+        begin(5);
+        start("db", 4, "h5");
+        pass(5);
+        String master = view().master().orElseThrow().name();
+        List<JournalEvent> copy = new ArrayList<>();
+        List<JournalEvent> heard = new ArrayList<>();
+        pool.member("h3").journal().follow("", (events, cursor) -> copy.addAll(events));
+        pool.member("h4").journal().addListener(heard::add, Runnable::run, 0);
+        Predicate<JournalEvent> isLoss = event -> event.type() == JournalEvent.Type.VM_LOST;
+        pool.play("power-off h5")
+                .runUntil(() -> pool.member(master).journal().history().stream().anyMatch(isLoss));
+
+        pool.play(fault + " " + master + " for 60");
+        pass(150);
+
+        Journal former = pool.member(master).journal();
+        List<JournalEvent> anew = new ArrayList<>();
+        former.follow("", (events, cursor) -> anew.addAll(events));
+        pass(1);
+        JournalEvent loss = former.history().stream().filter(isLoss).findFirst().orElseThrow();
+        assertEquals(Optional.of(id(master)), loss.recordedBy(), "the first record has come back");
+        assertEquals(former.history(), anew);
+        assertEquals(former.history(), pool.member("h3").journal().history());
+        assertEquals(Set.copyOf(anew), Set.copyOf(copy));
+        assertEquals(anew.size(), copy.size());
+        assertEquals(List.of(loss), heard.stream().filter(isLoss).toList());
+        assertTrue(heard.stream().noneMatch(event -> event.type() == JournalEvent.Type.GAP), heard::toString);
     }
 
     @Test
