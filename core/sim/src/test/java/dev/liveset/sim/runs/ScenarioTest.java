@@ -227,7 +227,7 @@ class ScenarioTest {
         List<String> history = scenario.history(report);
         assertTrue(
                 variant.holds(report),
-                () -> (report.violation() == null ? "no violation" : report.violation()) + "\n"
+                () -> golden + ": " + (report.violation() == null ? "no violation" : report.violation()) + "\n"
                         + String.join("\n", report.story()));
         if (WRITE) {
             Files.write(golden, history);
@@ -235,7 +235,7 @@ class ScenarioTest {
         assertEquals(
                 gist(Files.readAllLines(golden)),
                 gist(history),
-                "the story is another one; when it is as good, write it anew with -Dliveset.scenarios.write=true");
+                golden + ": the story is another one; when it is as good, write it anew with -Dliveset.scenarios.write=true");
         assertFalse(history.isEmpty());
         playOnConcurrentDisks(variant);
     }
