@@ -212,7 +212,7 @@ public enum Verb {
     LAST_RELEASE(Shape.HOST_TIME),
     /** {@code older-release h1 for 10}: they run a release from before that, which a running pool refuses. */
     OLDER_RELEASE(Shape.HOST_TIME),
-    /** {@code no-goodbye h1 for 10}: they run the previous release, and leave without a goodbye. */
+    /** {@code no-goodbye h1 for 10}: its new agents neither say nor hear a goodbye. */
     NO_GOODBYE(Shape.HOST_TIME),
     /** {@code reinstall h1}: the machine boots with an empty state directory and a clock that is an hour behind. */
     REINSTALL(Shape.HOST),

@@ -235,7 +235,8 @@ class ScenarioTest {
         assertEquals(
                 gist(Files.readAllLines(golden)),
                 gist(history),
-                golden + ": the story is another one; when it is as good, write it anew with -Dliveset.scenarios.write=true");
+                golden
+                        + ": the story is another one; when it is as good, write it anew with -Dliveset.scenarios.write=true");
         assertFalse(history.isEmpty());
         playOnConcurrentDisks(variant);
     }
