@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,15 +38,17 @@ class CommandForwardingTest {
 
     private final List<CommandPacket> sent = new ArrayList<>();
     private final Map<Long, CommandResult> answers = new HashMap<>();
-    private final CommandSender sender = sender(0, 100, sent::add, answers);
+    private boolean losesPackets;
+    private final CommandSender sender = sender(0, 100, now -> losesPackets, sent::add, answers);
 
     private static CommandSender sender(
-            int self, long incarnation, Consumer<CommandPacket> network, Map<Long, CommandResult> answers) {
+            int self, long incarnation, LongPredicate losesPackets, Consumer<CommandPacket> network, Map<Long, CommandResult> answers) {
         return new CommandSender(
                 self,
                 incarnation,
                 host -> "h" + host,
                 T1,
+                losesPackets,
                 network,
                 (id, result) -> assertNull(answers.put(id, result), "answered twice"));
     }
@@ -108,6 +111,18 @@ class CommandForwardingTest {
         assertEquals(Map.of(1L, CommandResult.OK), answers);
         assertTrue(sender.isIdle());
         answer(4 * SECOND, State.REFUSED, "late");
+    }
+
+    @Test
+    void shouldKeepAskingASilentMasterUntilTheDeadlineWhilePacketsAreLost() {
+        losesPackets = true;
+        pass(1, 30 * SECOND);
+        for (long now = 0; now < 30 * SECOND; now += SECOND / 10) {
+            sender.advance(now, status(0, 1));
+        }
+        assertEquals(Map.of(), answers);
+        sender.advance(30 * SECOND, status(0, 1));
+        assertEquals(Status.NOT_MASTER, answers.get(1L).status());
     }
 
     @Test
@@ -324,7 +339,7 @@ class CommandForwardingTest {
         private final PriorityQueue<Later> later =
                 new PriorityQueue<>(Comparator.comparingLong(Later::atNanos).thenComparingLong(Later::rank));
         private final Map<Long, CommandResult> answers = new HashMap<>();
-        private final CommandSender sender = sender(0, 1, this::deliver, answers);
+        private final CommandSender sender = sender(0, 1, now -> false, this::deliver, answers);
         private final CommandReceiver[] takers = new CommandReceiver[HOSTS];
         private final List<ArrayDeque<Queued>> queues =
                 List.of(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>());
