@@ -40,6 +40,15 @@ class PairMatrixTest {
         MATRIX.only("3/xenserver/pool/idle/*").run().check();
     }
 
+    /** The new host is let in by chance, and is then the only other member. */
+    @Test
+    void aLossyCardDoesNotWinAgainstOneHealthyHostAfterAnother() {
+        PairMatrix.of(TimingPresets.responsive())
+                .only("3/xenserver/outside/add-host:h2/lossy-card:h1/-2")
+                .run()
+                .check();
+    }
+
     @Test
     @Tag("slow")
     void everyLimitIsNeeded() {

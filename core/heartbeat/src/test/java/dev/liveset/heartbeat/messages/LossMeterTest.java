@@ -148,6 +148,38 @@ class LossMeterTest {
     }
 
     @Test
+    void shouldSuspectItsCardWhenALaterMemberFallsSilentBeforeItsLinkHasProvedSound() {
+        CardSuspicion card = new CardSuspicion(meter, 10 * BEAT);
+        send(64, 2);
+        assertFalse(card.isAtFault(now, HOST_1, HOST_1), "one link has two ends");
+
+        comesFromHost2(3);
+        assertFalse(card.isAtFault(now, 0b100, 0b100));
+        assertTrue(card.isAtFault(now + 10 * BEAT, 0b100, 0b100));
+
+        comesFromHost2(32);
+        assertFalse(card.isAtFault(now + 10 * BEAT, 0b100, 0b100), "the card has proved sound");
+    }
+
+    @Test
+    void shouldNoLongerSuspectItsCardOnceTheLossyLinkHasRecovered() {
+        CardSuspicion card = new CardSuspicion(meter, 10 * BEAT);
+        send(64, 2);
+        assertFalse(card.isAtFault(now, HOST_1, HOST_1));
+        send(64, 0);
+
+        assertFalse(card.isAtFault(now + 10 * BEAT, 0b100, 0b100));
+    }
+
+    private void comesFromHost2(int packets) {
+        for (int i = 0; i < packets; i++) {
+            now += BEAT;
+            sequence++;
+            comes(2, false);
+        }
+    }
+
+    @Test
     void shouldSeeInTheEchoesThatItsOwnPacketsAreLost() {
         arrive(1, 1);
         for (int behind = 0; behind < 10; behind++) {
