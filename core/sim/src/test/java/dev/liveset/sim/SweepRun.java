@@ -118,9 +118,7 @@ final class SweepRun extends Checker {
             while (now() < beginNanos + (long) (of.family().seconds(of) * SECOND)) {
                 kit.run(LOOK);
             }
-            for (SimHost host : pool.hosts()) {
-                outside |= host.isOnline() ? HostSet.EMPTY : HostSet.of(host.index());
-            }
+            outside = outside();
             if (forgetsMount) {
                 mountAsAdvised();
             }
@@ -137,6 +135,22 @@ final class SweepRun extends Checker {
                 refusedNanos / SECOND,
                 outside,
                 !pool.editions().isDone());
+    }
+
+    /** A host whose agent is just being replaced has not left the pool, provided that the next agent is online at once. */
+    private long outside() {
+        List<SimHost> between = pool.hosts().stream().filter(SimHost::isBetweenAgents).toList();
+        long outside = HostSet.EMPTY;
+        for (SimHost host : pool.hosts()) {
+            outside |= host.isOnline() || between.contains(host) ? HostSet.EMPTY : HostSet.of(host.index());
+        }
+        for (SimHost host : between) {
+            while (host.isBetweenAgents()) {
+                kit.run(Duration.ofMillis(10));
+            }
+            outside |= host.isOnline() ? HostSet.EMPTY : HostSet.of(host.index());
+        }
+        return outside;
     }
 
     private void mountAsAdvised() {

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plays a sample of the sweep, or the cases that {@code -Dliveset.sweep} selects. */
 class SweepTest {
@@ -55,6 +57,23 @@ class SweepTest {
         assertEquals(List.of(1), cost.resets().stream().map(Reset::host).toList());
         assertEquals(1, cost.restarts());
         assertTrue(cost.downSeconds() > 0 && cost.downSeconds() < 30, cost::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                // Few round trips of a command are complete.
+                "2/xenserver/responsive/link-loss:h2/87/2",
+                // The fault ends between two I/Os of one read.
+                "2/xenserver/responsive/pool-random-latency/30/1",
+                // The fault ends between two agents of a host.
+                "5/xenserver/responsive/copy-in-move:h1/7.8/2"
+            })
+    @Tag("slow")
+    void passesACaseThatOnceFailed(String name) {
+        Sweep sweep = Sweep.run(name, "1", 1);
+
+        assertTrue(sweep.hasPassed(), sweep::toString);
     }
 
     @Test
