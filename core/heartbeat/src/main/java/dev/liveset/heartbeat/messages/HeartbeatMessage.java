@@ -43,6 +43,8 @@ public final class HeartbeatMessage {
     public boolean joining;
     /** Whether the sender is losing packets from a member and asks all members to send heartbeats more often. */
     public boolean wantsMore;
+    /** Whether the sender's process has just taken over in a planned restart, which explains the silence before. */
+    public boolean handedOver;
     /** Whether this incarnation of the sender has left, and will never act as a member again. */
     public boolean goodbye;
     /** Whether the packet had a valid Liveset trailer. If not, the echoes and all fields below are 0. */

@@ -377,6 +377,7 @@ final class EffectRunner implements Effect.Taker {
                 later.accept(refusal);
             } else if (!ended) {
                 ended = true;
+                hostContext.machine().resumeNotes().noteHandOver();
                 log.info(sentence);
                 futures.end(new HostEnd.Stopped(LivesetException.Code.INVALID_CONFIG, sentence));
             }

@@ -38,7 +38,7 @@ final class EventIntake implements Event.Taker {
         global = new PendingGlobalWrites(statefile);
         regions = parts.regions;
         commands = new CommandIntake(parts, lifecycle, duties, global);
-        forwarding = new CommandForwarding(parts.config, commands::take, status::reported, parts.effects);
+        forwarding = new CommandForwarding(parts.config, commands::take, status::reported, parts.packets::isLossy, parts.effects);
     }
 
     /** Returns the rule branch that the event took, or null if it decided nothing. */
@@ -97,7 +97,9 @@ final class EventIntake implements Event.Taker {
         int host = packet.message().hostIndex;
         long beforeNanos = quorum.heardNanos(host);
         lifecycle.obey(nowNanos, parts.packets.take(nowNanos, packet.message()));
-        parts.outages.onHeard(nowNanos, host, beforeNanos);
+        if (!packet.message().handedOver) {
+            parts.outages.onHeard(nowNanos, host, beforeNanos);
+        }
         statefile.onPeerCycle(nowNanos, packet.message().sinceStatefileMillis[host]);
         startup.compareConfig(packet.message());
     }

@@ -14,6 +14,9 @@ import dev.liveset.statefile.sections.HostSection;
 
 /** Writes this host's state into its heartbeats and its statefile section. */
 final class Publisher {
+    /** How many heartbeats tell of a planned restart, in case the first ones are lost. */
+    private static final int HAND_OVER_BEATS = 3;
+
     private final QuorumView quorum;
     private final VmRecovery recovery;
     private final StatefileIntake intake;
@@ -37,6 +40,7 @@ final class Publisher {
     private final int timingsDigest;
     private final int beatDigest;
     private int beatSequence;
+    private int handOverBeatsLeft;
     private int sectionSequence;
     private long sectionLongSequence;
     /** The highest region sequence number that a previous agent of this incarnation published. */
@@ -87,6 +91,7 @@ final class Publisher {
     /** Continues all sequence numbers of this incarnation's previous agent. */
     void resume(ResumeRecord note) {
         beatSequence = (int) note.said.longSequence;
+        handOverBeatsLeft = note.isHandedOver ? HAND_OVER_BEATS : 0;
         sectionSequence = note.sectionSequence;
         sectionLongSequence = note.sectionLongSequence;
         formerRegionSequence = note.said.regionSequence;
@@ -136,6 +141,8 @@ final class Publisher {
         saidRule2 = beat.sr2;
         beat.joining = quorum.joining();
         beat.goodbye = quorum.saidGoodbye(self);
+        beat.handedOver = handOverBeatsLeft > 0;
+        handOverBeatsLeft = Math.max(0, handOverBeatsLeft - 1);
         beat.trailer = true;
         beat.machine = machine;
         beat.configDigest = beatDigest;

@@ -34,6 +34,9 @@ public final class ResumeRecord {
     /** Whether the last read of the statefile has failed. */
     public boolean hasReadFailed;
 
+    /** Whether the process ended on purpose, so that the next one could take over. */
+    public boolean isHandedOver;
+
     /** The last heartbeat that was sent, without its strings, echoes and hashes. */
     public final HeartbeatMessage said = new HeartbeatMessage();
     /** What the agent knew about the other hosts when it sent its last heartbeat. */

@@ -80,8 +80,10 @@ final class StoredShapes {
         added(FormerMessages.VmStarted.class, "locked", false);
         added(HeartbeatMessage.class, "goodbye", false);
         added(HeartbeatMessage.class, "endsEveryVm", false);
+        added(HeartbeatMessage.class, "handedOver", false);
         added(ResumeRecord.class, "facts", new OutageFacts());
         added(ResumeRecord.class, "hasReadFailed", false);
+        added(ResumeRecord.class, "isHandedOver", false);
         added(Manifest.class, "foreign", List.of());
         added(Manifest.class, "rolledBack", 0L);
         added(Manifest.class, "followed", false);
