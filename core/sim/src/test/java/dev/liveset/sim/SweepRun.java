@@ -139,7 +139,8 @@ final class SweepRun extends Checker {
 
     /** A host whose agent is just being replaced has not left the pool, provided that the next agent is online at once. */
     private long outside() {
-        List<SimHost> between = pool.hosts().stream().filter(SimHost::isBetweenAgents).toList();
+        List<SimHost> between =
+                pool.hosts().stream().filter(SimHost::isBetweenAgents).toList();
         long outside = HostSet.EMPTY;
         for (SimHost host : pool.hosts()) {
             outside |= host.isOnline() || between.contains(host) ? HostSet.EMPTY : HostSet.of(host.index());

@@ -2,8 +2,10 @@ package dev.liveset.examples.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.daemon.config.StatePaths;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,12 @@ class ClassArchiveIT {
             PATH=$PWD/jdk/bin:$PATH
             """;
 
+    /** Runs the command of the timer's service for this root. */
+    private static final String TIMER = """
+            eval "$(sed -n -e "s,/usr/local,$PWD&,g; s,/var/cache,$PWD&,; s,--class-archive,& --root .," \\
+                -e 's/^ExecStart=//p' etc/systemd/system/liveset-archive.service)"
+            """;
+
     @TempDir
     Path root;
 
@@ -48,7 +56,7 @@ class ClassArchiveIT {
     }
 
     @Test
-    void shouldUseTheArchiveAndIgnoreItSilentlyOnceItIsOutdated() throws Exception {
+    void shouldUseTheArchiveAndIgnoreAnOutdatedOneUntilTheTimerReplacesIt() throws Exception {
         run("java -jar \"$JAR\" install --root .; sed -i \"s,/usr/local,$PWD&,g; s,/var/cache,$PWD&,\" " + LIVESET);
         String help = run(LIVESET + " --help");
 
@@ -60,5 +68,13 @@ class ClassArchiveIT {
 
         Files.setLastModifiedTime(root.resolve("usr/local/lib/liveset/liveset.jar"), FileTime.fromMillis(1_000_000));
         assertEquals(help, run(LIVESET + " --help"));
+
+        Path archive = root.resolve(StatePaths.CLASS_ARCHIVE);
+        FileTime outdated = Files.getLastModifiedTime(archive);
+        assertEquals("", run(TIMER));
+        FileTime rebuilt = Files.getLastModifiedTime(archive);
+        assertNotEquals(outdated, rebuilt);
+        assertEquals("", run(TIMER));
+        assertEquals(rebuilt, Files.getLastModifiedTime(archive), "a valid archive stays");
     }
 }

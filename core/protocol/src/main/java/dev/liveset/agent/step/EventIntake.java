@@ -38,7 +38,8 @@ final class EventIntake implements Event.Taker {
         global = new PendingGlobalWrites(statefile);
         regions = parts.regions;
         commands = new CommandIntake(parts, lifecycle, duties, global);
-        forwarding = new CommandForwarding(parts.config, commands::take, status::reported, parts.packets::isLossy, parts.effects);
+        forwarding = new CommandForwarding(
+                parts.config, commands::take, status::reported, parts.packets::isLossy, parts.effects);
     }
 
     /** Returns the rule branch that the event took, or null if it decided nothing. */

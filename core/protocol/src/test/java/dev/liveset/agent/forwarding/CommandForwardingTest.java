@@ -42,7 +42,11 @@ class CommandForwardingTest {
     private final CommandSender sender = sender(0, 100, now -> losesPackets, sent::add, answers);
 
     private static CommandSender sender(
-            int self, long incarnation, LongPredicate losesPackets, Consumer<CommandPacket> network, Map<Long, CommandResult> answers) {
+            int self,
+            long incarnation,
+            LongPredicate losesPackets,
+            Consumer<CommandPacket> network,
+            Map<Long, CommandResult> answers) {
         return new CommandSender(
                 self,
                 incarnation,

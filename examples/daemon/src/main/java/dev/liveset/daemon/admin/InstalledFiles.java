@@ -39,10 +39,15 @@ public final class InstalledFiles {
 
     /** Returns the systemd unit for a jar and a launcher with these paths. */
     public static String unit(String jar, String launcher) throws IOException {
-        try (InputStream unit = InstalledFiles.class.getResourceAsStream("liveset.service")) {
-            return new String(unit.readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("/usr/local/lib/liveset/liveset.jar", jar)
-                    .replace("/usr/local/bin/liveset", launcher);
+        return unit("liveset.service")
+                .replace("/usr/local/lib/liveset/liveset.jar", jar)
+                .replace("/usr/local/bin/liveset", launcher);
+    }
+
+    /** Returns a systemd unit with the paths of {@code liveset install}. */
+    static String unit(String name) throws IOException {
+        try (InputStream unit = InstalledFiles.class.getResourceAsStream(name)) {
+            return new String(unit.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 }
