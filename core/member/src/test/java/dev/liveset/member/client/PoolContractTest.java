@@ -284,8 +284,9 @@ class PoolContractTest {
         operations.stop(pinned).done().join().orThrow();
     }
 
+    /** Compares what the API shows, which the superclass declares. */
     private static void assertSameAccessors(Object original, Object copy) throws ReflectiveOperationException {
-        for (Method method : original.getClass().getDeclaredMethods()) {
+        for (Method method : original.getClass().getSuperclass().getDeclaredMethods()) {
             if (Modifier.isPublic(method.getModifiers()) && method.getParameterCount() == 0) {
                 Object expected = method.invoke(original);
                 Object actual = method.invoke(copy);
