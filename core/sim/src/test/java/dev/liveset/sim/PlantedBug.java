@@ -58,7 +58,7 @@ public enum PlantedBug {
     /** A paused host keeps saying that it is master. Its answer should expire by the clock. */
     MASTERSHIP_NEVER_EXPIRES(edit("MasterAnswers", "clock.getAsLong() - endNanos < 0 && ", "")),
     /** A host says that it is master in the last epoch that it had. It should wait until it has taken a new one. */
-    OLD_EPOCH_TOLD(edit("MasterRole", "epochAcquisition.isTaken() && promisedEpoch == table.epoch() ?", "true ?")),
+    OLD_EPOCH_TOLD(edit("MasterRole", "epochAcquisition.isTaken() && witnessed == table.epoch() ?", "true ?")),
     /** A host feeds its watchdog as soon as a statefile write begins. It should wait until the write has succeeded. */
     FED_BEFORE_SUCCESS(
             edit(

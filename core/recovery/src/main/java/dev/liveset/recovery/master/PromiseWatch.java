@@ -35,6 +35,8 @@ final class PromiseWatch {
     private long settledStamp = -1;
     private long settledEpoch;
 
+    private long witnessedEpoch;
+
     PromiseWatch(
             RecoverySettings settings,
             RegionCache regionCache,
@@ -96,13 +98,13 @@ final class PromiseWatch {
         if (isSettled()) {
             return true;
         }
-        int missing = -1;
+        long missing = HostSet.EMPTY;
         int late = -1;
         for (int host = 0; host < settings.hostCount(); host++) {
             if (HostSet.contains(view.liveset, host)) {
                 KnownManifest known = assignmentFacts.current(host, view);
                 if (known == null || known.manifest().promisedEpoch() != table.epoch()) {
-                    missing = host;
+                    missing = HostSet.with(missing, host);
                     late = regionCache.isBeingRead(host) ? late : host;
                 }
             }
@@ -112,13 +114,24 @@ final class PromiseWatch {
                     + " has not promised to follow the new master yet, and no VM can be assigned to any host until it does; check whether it can"
                     + " write to the statefile.");
         }
-        if (missing < 0) {
+        if (HostSet.isSubset(missing, HostSet.without(view.withoutStatefile, settings.self()))) {
+            witnessedEpoch = table.epoch();
+        }
+        if (missing == HostSet.EMPTY) {
             settledStamp = readStamp;
             settledEpoch = table.epoch();
             return true;
         }
         unpromised.remind(wake);
         return false;
+    }
+
+    /**
+     * Returns the last of this host's epochs that every member with the statefile has promised. A member without it stays
+     * in the pool until the master has work for it, so an application could wait for its promise forever.
+     */
+    long witnessedEpoch() {
+        return witnessedEpoch;
     }
 
     /**

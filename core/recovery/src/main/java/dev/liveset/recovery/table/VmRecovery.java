@@ -201,7 +201,7 @@ public interface VmRecovery {
      */
     int planExistsFor();
 
-    /** Returns this host's epoch while it is master, once all members have promised it (E2). Otherwise 0. */
+    /** Returns this host's epoch while it is master, once the members that can write have promised it. Otherwise 0. */
     default long masterEpoch() {
         return 0;
     }

@@ -53,6 +53,19 @@ public final class Convergence {
         return "";
     }
 
+    /** Like {@link #missing}, but the master must also say so to its application. */
+    public String missingForApplications() {
+        String missing = missing();
+        if (!missing.isEmpty()) {
+            return missing;
+        }
+        SimHost master = pool.host(pool.diskView().lockHolder(meantToRun()));
+        // A host that an operator has disarmed never says yes again once it has missed its deadline.
+        return MastersInTurn.ask(master) > 0 || VmsRun.isToldToDisarm(master)
+                ? ""
+                : master.name() + " holds the master lock, but does not say that it is master";
+    }
+
     public boolean hasSeveralMasters() {
         return pool.diskView().lockHolder(meantToRun()) < -1;
     }

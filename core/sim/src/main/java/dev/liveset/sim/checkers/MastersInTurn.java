@@ -1,6 +1,8 @@
 package dev.liveset.sim.checkers;
 
+import dev.liveset.HostSet;
 import dev.liveset.agent.step.Effect;
+import dev.liveset.recovery.table.Manifest;
 import dev.liveset.runtime.host.HostRuntime;
 import dev.liveset.sim.world.Checker;
 import dev.liveset.sim.world.Exemption;
@@ -18,13 +20,16 @@ final class MastersInTurn extends Checker {
     private final long[] said;
 
     private long highestEpoch;
-    /** The liveset in which that epoch began, and whose hosts have therefore promised it. */
-    private long witnesses;
+    /** For each host, the installation that had promised that epoch when it began, or -1. */
+    private final int[] promisedBy;
+    /** How often the statefile had been restored when that epoch began. */
+    private int restores;
 
     MastersInTurn(SimPool pool, CommandsKept losses) {
         super(pool);
         this.losses = losses;
         said = new long[pool.hosts().size()];
+        promisedBy = new int[said.length];
     }
 
     /** Only a step makes a host master, so it is enough to ask the others when the master has taken one. */
@@ -49,13 +54,24 @@ final class MastersInTurn extends Checker {
         if (!host.process().host().managesVms()) {
             return;
         }
-        long liveset = host.published().liveset;
-        boolean isForgotten = losses.mayHaveForgotten(liveset & witnesses);
-        if (epoch <= highestEpoch && !pool.tally().exempts(Exemption.LOSS_WITHOUT_A_WITNESS, isForgotten)) {
+        if (epoch <= highestEpoch && !pool.tally().exempts(Exemption.EPOCH_WITHOUT_A_WITNESS, isForgottenBy(host))) {
             violated(host.name() + " is master in epoch " + epoch + ", after epoch " + highestEpoch);
         }
         highestEpoch = epoch;
-        witnesses = liveset;
+        restores = pool.statefileSwap().restores();
+        for (SimHost each : pool.hosts()) {
+            Manifest manifest = each.durableManifest();
+            promisedBy[each.index()] = manifest != null && manifest.promisedEpoch() == epoch ? each.reinstalls() : -1;
+        }
+    }
+
+    /** Whether the statefile may have lost the last epoch, and no member of this master's liveset can remember it. */
+    private boolean isForgottenBy(SimHost master) {
+        long liveset = master.published().liveset & ~losses.forgetful();
+        return (losses.hasStorageLied() || pool.statefileSwap().restores() > restores)
+                && pool.hosts().stream()
+                        .filter(host -> HostSet.contains(liveset, host.index()))
+                        .noneMatch(host -> promisedBy[host.index()] == host.reinstalls());
     }
 
     private boolean isExempt(SimHost one, SimHost other) {
@@ -63,7 +79,7 @@ final class MastersInTurn extends Checker {
         return pool.tally().exempts(Exemption.UNARMED_MASTER_STOOD_STILL, stoodStill);
     }
 
-    private static long ask(SimHost host) {
+    static long ask(SimHost host) {
         HostRuntime runtime = host.process() == null ? null : host.process().host();
         return runtime == null ? 0 : runtime.mastership();
     }

@@ -139,7 +139,7 @@ public final class VmsRun {
     }
 
     /** Such a host gets no VMs, even while it must keep its watchdog running for those that it has. */
-    private static boolean isToldToDisarm(SimHost host) {
+    static boolean isToldToDisarm(SimHost host) {
         return host.disarmState().doesWithoutWatchdog() && !host.disarmState().rests();
     }
 

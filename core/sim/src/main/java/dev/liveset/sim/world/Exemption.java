@@ -26,10 +26,11 @@ public enum Exemption {
     /**
      * A restored statefile may undo commands without a warning, unless a host that has written since the snapshot is up
      * or has followed the master since. A machine that was removed and added under a new id does not count. The same
-     * holds for a destroyed table that no member remembers. After lost writes, an epoch may repeat or fall if no member
-     * remembers the last one.
+     * holds for a destroyed table that no member remembers.
      */
     LOSS_WITHOUT_A_WITNESS,
+    /** An epoch may repeat or fall if the statefile has lost the last one, and no member that promised it remembers it. */
+    EPOCH_WITHOUT_A_WITNESS,
     /**
      * Commands may be lost if the newest pool table is destroyed or rolled back, or if late writes replace it while its
      * writer is down or has lost its own copy. A member that remembers the table must warn.

@@ -120,6 +120,42 @@ class MastershipTest {
         assertTrue(awaitEpoch() > before);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "MAJORITY, fail-storage h3",
+        "MAJORITY, hang-storage h3",
+        "MAJORITY, fail-regions 001",
+        "XENSERVER, fail-storage h3",
+        "XENSERVER, fail-regions 001"
+    })
+    void shouldHaveAMasterThoughAMemberLosesItsStorageBeforeItsPromise(PoolConfig.Policy policy, String fault) {
+        start(policy, Member.Builder::withoutVms);
+        long before = awaitEpoch();
+        pool.play("yield-master h3", "yield-master " + first.name());
+
+        pool.play("when " + other().name() + " begins-epoch " + fault + " for 900")
+                .runUntil(() -> master().isEmpty());
+
+        pool.runUntil(() -> master().isPresent(), Duration.ofSeconds(60));
+        assertTrue(awaitEpoch() > before);
+    }
+
+    @Test
+    void shouldRaiseTheEpochAfterARestoreIfOneMemberRemembersTheLast() {
+        start();
+        pool.play("snapshot-statefile");
+        for (int blackout = 0; blackout < 2; blackout++) {
+            pool.play("power-off-together all for 5").runUntil(() -> master().isEmpty());
+            awaitEpoch();
+        }
+        long last = awaitEpoch();
+
+        pool.play("power-off-together all for 5", "1 restore-statefile", "2 reinstall h1", "2 reinstall h2")
+                .runUntil(() -> master().isEmpty());
+
+        assertTrue(awaitEpoch() > last);
+    }
+
     @Test
     void shouldEndAWaitAtItsLimit() {
         start();
