@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
@@ -52,6 +53,9 @@ final class BuildJavadoc {
     private static final Pattern REQUIRED_JAR =
             Pattern.compile("(jspecify|slf4j-api|chronicle-bytes|chronicle-core|jna|jackson-core|micrometer-core)-\\d.*");
 
+    private static final Pattern METHOD_LABEL = Pattern.compile("\\([^<>()]*\\)</code></a>");
+    private static final String PACKAGE_PREFIX = "\\b(?:java|dev)\\.(?:[a-z]+\\.)+";
+
     private static final Path DOCS = Path.of("core/docs");
     private static final List<Extension> TABLES = List.of(TablesExtension.create());
     private static final String PAGE = """
@@ -80,7 +84,20 @@ final class BuildJavadoc {
         Path root = Path.of(arguments[0]);
         Path site = Path.of(arguments[1]);
         writeManual(root, Files.createDirectories(site.resolve("manual")));
-        System.exit(runJavadoc(root, site));
+        int status = runJavadoc(root, site);
+        shortenLinks(site);
+        System.exit(status);
+    }
+
+    /** Javadoc 17 labels a link to a method with the full names of its parameter types, which can fill two lines. */
+    private static void shortenLinks(Path site) throws IOException {
+        try (Stream<Path> files = Files.walk(site)) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".html")).toList()) {
+                String html = METHOD_LABEL.matcher(Files.readString(page))
+                        .replaceAll(label -> Matcher.quoteReplacement(label.group().replaceAll(PACKAGE_PREFIX, "")));
+                Files.writeString(page, html);
+            }
+        }
     }
 
     private static int runJavadoc(Path root, Path site) {

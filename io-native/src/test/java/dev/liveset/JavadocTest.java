@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Javadoc shows only the API, and its links and its first example work. */
+/** The Javadoc shows only the API, and its links and its whole programs work. */
 class JavadocTest {
     private static final Path ROOT = Path.of("..");
     private static final Path OVERVIEW = ROOT.resolve("core/src/javadoc/overview.html");
@@ -82,9 +82,15 @@ class JavadocTest {
     }
 
     @Test
-    void shouldCompileTheExampleOnTheFrontPage(@TempDir Path directory) throws IOException {
-        List<String> examples = matches(EXAMPLE, 1, Files.readString(OVERVIEW));
+    void shouldCompileTheExamplesThatHaveImports(@TempDir Path directory) throws IOException {
+        List<String> examples = new ArrayList<>(matches(EXAMPLE, 1, Files.readString(OVERVIEW)));
         assertFalse(examples.isEmpty(), "the front page has no example");
+        for (Path source : SOURCES) {
+            matches(EXAMPLE, 1, Files.readString(source)).stream()
+                    .map(example -> example.replaceAll("(?m)^ +\\*", "").strip())
+                    .filter(example -> example.startsWith("import "))
+                    .forEach(examples::add);
+        }
         for (String example : examples) {
             Path file = Files.writeString(directory.resolve("Example.java"), example);
             String[] options = {"-proc:none", "-cp", System.getProperty("java.class.path"), file.toString()};

@@ -18,8 +18,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A service that runs on one host at a time, in a pool without VMs. It names all five modules. The first four are the
- * defaults, so leave out those that you do not replace.
+ * A service that runs on one host at a time, in a pool without VMs. It names all five modules. Leave out those that
+ * you do not replace: the defaults are the same, except that the pool chooses the policy that suits its storage.
  *
  * <p>The arguments are a shared directory, a directory of this host's own, this host's address, and those of all hosts.
  */
@@ -44,7 +44,7 @@ public final class SingletonService {
     static Member.Builder builder(Path shared, Path own, String self, List<String> hosts) {
         BiFunction<PoolConfig, Integer, HeartbeatChannel> network = UdpHeartbeatChannel::open;
         Function<String, StatefileVdi> disk = place -> FileStatefileVdi.open(Path.of(place));
-        FencingPolicy policy = FencingPolicy.of(PoolConfig.Policy.XENSERVER);
+        FencingPolicy policy = FencingPolicy.of(PoolConfig.Policy.XENSERVER); // MAJORITY on Ceph, Gluster or DRBD
         FailoverPlanner planner = new SearchingPlanner(); // It has work only once vms(...) replaces withoutVms().
         return Member.builder()
                 .statefile(shared.resolve("statefile").toString())
