@@ -187,7 +187,7 @@ public record MeasuredTimes(Map<Kind, TimeHistogram> histograms) {
             long enough = kind == Kind.WATCHDOG_LATENESS ? 1 : ENOUGH;
             if (count < enough) {
                 missing.add(kind.word() + " was measured " + count + " times, but " + enough
-                        + " measurements are needed for a reliable maximum");
+                        + (enough == 1 ? " measurement is" : " measurements are") + " needed for a reliable maximum");
             }
         }
         return missing;

@@ -88,6 +88,29 @@ class EmbeddingTest {
 
     @Test
     @Tag("slow")
+    void shouldWarnOfNothingWhenAHealthyHostLeavesAtItsExit() throws Exception {
+        Path program = Files.writeString(directory.resolve("Exit.java"), """
+                import dev.liveset.member.Member;
+
+                class Exit {
+                    public static void main(String[] args) throws Exception {
+                        Member member = Member.builder().statefile("statefile").self(args[0])
+                                .createIfMissing("exit", java.util.List.of(args[0]))
+                                .directory(java.nio.file.Path.of("state")).shadow().withoutVms().join().get();
+                        System.out.println("joined");
+                        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                            member.close();
+                            System.out.println("left");
+                        }));
+                        System.exit(0);
+                    }
+                }
+                """);
+        runsQuietly("-cp", String.join(File.pathSeparator, places()), program.toString(), "127.0.0.1:" + port());
+    }
+
+    @Test
+    @Tag("slow")
     void shouldRunOnTheModulePath() throws Exception {
         runsQuietly(
                 "-p",

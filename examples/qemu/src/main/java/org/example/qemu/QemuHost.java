@@ -30,6 +30,7 @@ public final class QemuHost {
                 .createIfMissing("office", List.of(args).subList(1, args.length))
                 .self(args[0])
                 .vms(new QemuHypervisor(SHARED, Path.of("/run/mystack"), self, tls(SHARED)), 49_152)
+                .controlSocket()
                 .start();
         LinuxHost.closeOnExit(member);
         member.joined().join();

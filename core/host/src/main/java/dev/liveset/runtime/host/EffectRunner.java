@@ -299,9 +299,10 @@ final class EffectRunner implements Effect.Taker {
 
     @Override
     public void take(Effect.StopVm stop) {
-        log.info((stop.moved() == null ? "Stopping VM " : "Moving VM ") + stop.vm() + ".");
         PoolStatus status = futures.status();
         VmRecord record = status == null ? null : status.table().find(stop.vm());
+        String name = record == null ? stop.vm().toString() : record.name();
+        log.info((stop.moved() == null ? "Stopping VM " : "Moving VM ") + name + ".");
         calls.stop(hostContext.nowNanos(), stop, record == null ? Attributes.NONE : record.attributes());
     }
 
@@ -353,7 +354,7 @@ final class EffectRunner implements Effect.Taker {
     @Override
     public void take(Effect.Stopped stopped) {
         ended = true;
-        log.info("The agent has stopped: " + stopped.sentence());
+        log.info("The agent has stopped" + (stopped.sentence().isEmpty() ? "." : ": " + stopped.sentence()));
         news.stopped(stopped);
     }
 

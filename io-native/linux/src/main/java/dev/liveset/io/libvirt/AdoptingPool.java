@@ -17,12 +17,16 @@ import java.util.function.Supplier;
 record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
     @Override
     public boolean has(VmId vm) throws IOException {
+        return currentView().vm(vm.uuid()).isPresent();
+    }
+
+    PoolView currentView() throws IOException {
         try {
             PoolView view = pool.view().join();
             if (view.isStale() || !view.isOnline()) {
                 throw new IOException("this host is not online");
             }
-            return view.vm(vm.uuid()).isPresent();
+            return view;
         } catch (CompletionException e) {
             throw new IOException("this host is not online", e.getCause());
         }

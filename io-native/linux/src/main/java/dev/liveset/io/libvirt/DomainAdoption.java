@@ -117,7 +117,7 @@ public final class DomainAdoption {
 
     /**
      * Protects this host's domain with this name, as {@code liveset vm protect} does; see
-     * {@link #protect(Domain, Set)}.
+     * {@link #protect(Domain, Set)}. For the pool's first VM, it creates the directory of definitions on the share.
      *
      * @param pool this host's member, or a client of it
      */
@@ -125,7 +125,12 @@ public final class DomainAdoption {
             LibvirtHypervisor.Builder libvirt, dev.liveset.member.Pool pool, String name, Objection... accepted)
             throws IOException, InterruptedException {
         try (LibvirtDomains domains = libvirt.domains()) {
-            DomainAdoption adoption = new DomainAdoption(domains, pool);
+            AdoptingPool adopting = new AdoptingPool(pool);
+            // Later, an empty directory in place of a lost one would say that the other VMs have no definitions.
+            if (adopting.currentView().vms().isEmpty()) {
+                domains.createSharedDirectory();
+            }
+            DomainAdoption adoption = new DomainAdoption(domains, adopting);
             return adoption.protect(adoption.find(name), Set.copyOf(List.of(accepted)));
         }
     }

@@ -50,6 +50,24 @@ class DomainFileTest {
     }
 
     @Test
+    void shouldCreateItsDirectoryOnlyOnAShareThatIsMounted() throws IOException {
+        DomainFile files = new DomainFile(directory.resolve("domains"));
+        files.createDirectory();
+        assertEquals(
+                "the directory " + directory.resolve("domains") + " for the VMs' definitions does not exist; mount its"
+                        + " share, or create it if the pool has no definitions yet",
+                assertThrows(IOException.class, files::names).getMessage());
+
+        Files.createFile(directory.resolve("statefile"));
+        files.createDirectory();
+        assertEquals(Map.of(), files.names());
+
+        DomainFile deeper = new DomainFile(directory.resolve("share/domains"));
+        deeper.createDirectory();
+        assertThrows(IOException.class, deeper::names);
+    }
+
+    @Test
     void shouldNameTheFileThatIsMissing() {
         String why = assertThrows(IOException.class, () -> new DomainFile(directory).parse(VM))
                 .getMessage();
