@@ -16,6 +16,7 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.VmSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
@@ -57,20 +58,70 @@ class BurstsTest {
         CountingPlanner planner = new CountingPlanner();
         try (TestPool pool = TestPool.of(3).roomFor(1_100).eachHost((host, member) -> member.planner(planner))) {
             Member member = pool.member("h2");
-            List<CompletableFuture<CommandResult>> calls = IntStream.range(0, 1_000)
-                    .mapToObj(vm -> protect(member, vm, 64))
-                    .toList();
+            List<CompletableFuture<CommandResult>> calls = burst(member, 1_000);
 
             assertEquals(Reason.BUSY, pool.await(protect(member, 1_000, 64)).reason());
             assertFalse(calls.get(999).isDone());
-            assertEquals(
-                    List.of(Status.DONE),
-                    results(pool, calls).stream()
-                            .map(CommandResult::status)
-                            .distinct()
-                            .toList());
+            assertEquals(List.of(Status.DONE), statuses(pool, calls));
             assertTrue(planner.placements < 300, planner.placements + " placements");
         }
+    }
+
+    private static List<CompletableFuture<CommandResult>> burst(Member member, int count) {
+        return IntStream.range(0, count).mapToObj(vm -> protect(member, vm, 16)).toList();
+    }
+
+    private static List<Status> statuses(TestPool pool, List<CompletableFuture<CommandResult>> calls) {
+        return results(pool, calls).stream()
+                .map(CommandResult::status)
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void shouldFinishABurstThatTakesLongerThanOneCommandMayWait() {
+        try (TestPool pool = TestPool.of(3).asShipped().roomFor(500).start()) {
+            pool.play("storage-latency 600 h1");
+            Instant begun = pool.now();
+
+            assertEquals(List.of(Status.DONE), statuses(pool, burst(pool.member("h2"), 500)));
+            assertTrue(pool.now().isAfter(begun.plusSeconds(35)), "the burst outlasts the limit of one command");
+        }
+    }
+
+    @Test
+    void shouldRefuseTheRestOfABurstSoonIfTheStorageHangs() {
+        try (TestPool pool = TestPool.of(3).roomFor(600).start()) {
+            pool.play("hang-all-storage");
+            List<CompletableFuture<CommandResult>> calls = burst(pool.member("h2"), 600);
+
+            pool.run(Duration.ofSeconds(50));
+
+            assertEquals(Reason.BUSY, calls.get(599).getNow(CommandResult.OK).reason());
+        }
+    }
+
+    @Test
+    void shouldKeepWhoBeganAnImportWhoseHostDies() {
+        try (TestPool pool = TestPool.of(3)) {
+            var unused = pool.member("h2").operations().restore(list(400));
+            pool.runUntil(() -> !pool.world().diskView().newestTable().vms().isEmpty());
+
+            pool.play("power-off h2").run(Duration.ofSeconds(2));
+
+            assertEquals(
+                    List.of(JournalEvent.Type.COMMAND_BEGUN),
+                    pool.member("h1").journal().history().stream()
+                            .filter(event -> event.message().contains("import"))
+                            .map(JournalEvent::type)
+                            .toList());
+        }
+    }
+
+    private static List<String> list(int vms) {
+        return IntStream.range(0, vms)
+                .mapToObj(vm -> new UUID(2, vm) + " memory=64 name=vm" + vm)
+                .toList();
     }
 
     @Test
@@ -107,11 +158,8 @@ class BurstsTest {
         try (TestPool pool = TestPool.of(3)) {
             Member member = pool.member("h1");
             long before = pool.world().diskView().newestTable().sequence();
-            List<String> lines = IntStream.range(0, 1_000)
-                    .mapToObj(vm -> new UUID(2, vm) + " memory=64 name=vm" + vm)
-                    .toList();
 
-            pool.await(member.operations().restore(lines)).orThrow();
+            pool.await(member.operations().restore(list(1_000))).orThrow();
             pool.run(Duration.ofSeconds(2));
 
             long writes = pool.world().diskView().newestTable().sequence() - before;
