@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,6 +256,60 @@ class ListenerTimingTest extends ShippedPool {
         assertEquals(anew.size(), copy.size());
         assertEquals(List.of(loss), heard.stream().filter(isLoss).toList());
         assertTrue(heard.stream().noneMatch(event -> event.type() == JournalEvent.Type.GAP), heard::toString);
+    }
+
+    /** The master passes on the others' entries, so it alone tells a destination that the source has recorded a migration. */
+    @ParameterizedTest
+    @ValueSource(ints = {500, 1_900})
+    void shouldGiveAMigrationOneIdAlthoughItEndsWhileTheMasterIsDead(int millis) {
+        begin(4);
+        start("db", 4, "h2");
+        pass(5);
+        List<String> ids = idsOnSurvivors(JournalEvent.Type.VM_MIGRATED);
+
+        done(operations().migrate(vms.get("db"), id("h3")).written());
+        pool.run(Duration.ofMillis(millis)).play("power-off h1 for 40");
+        pass(90);
+
+        assertEquals(Collections.nCopies(6, idInHistory(JournalEvent.Type.VM_MIGRATED)), ids);
+    }
+
+    @Test
+    void shouldGiveARestartOneIdAlthoughTheMasterThatHasRecordedItIsCutOff() {
+        begin(5);
+        start("db", 4, "h5");
+        done(operations().cordon(id("h1")));
+        pass(5);
+        List<String> ids = idsOnSurvivors(JournalEvent.Type.VM_RESTARTED);
+
+        pool.play("power-off h5").runUntil(() -> pool.hostOf(vms.get("db")).isEmpty());
+        pool.runUntil(() -> pool.hostOf(vms.get("db")).isPresent()).play("cut-network h1 for 40");
+        pass(120);
+
+        assertEquals(Collections.nCopies(6, idInHistory(JournalEvent.Type.VM_RESTARTED)), ids);
+    }
+
+    /** Collects the ids that a listener and a follower get on h2 to h4. */
+    private List<String> idsOnSurvivors(JournalEvent.Type type) {
+        List<String> ids = new ArrayList<>();
+        JournalListener listener = event -> {
+            if (event.type() == type) {
+                ids.add(event.id());
+            }
+        };
+        for (String host : List.of("h2", "h3", "h4")) {
+            Journal journal = pool.member(host).journal();
+            journal.addListener(listener);
+            journal.follow(journal.cursor(), (events, cursor) -> events.forEach(listener::onEvent));
+        }
+        return ids;
+    }
+
+    private String idInHistory(JournalEvent.Type type) {
+        return pool.member("h4").journal().history().stream()
+                .filter(event -> event.type() == type)
+                .map(JournalEvent::id)
+                .collect(Collectors.joining(" "));
     }
 
     @Test
