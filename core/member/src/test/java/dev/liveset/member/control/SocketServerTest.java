@@ -44,12 +44,16 @@ class SocketServerTest {
         opened.add(new SocketServer(directory.resolve(SocketServer.NAME), host, clock::get));
     }
 
-    /** Asks for a view, and reads only its first byte. */
-    private InputStream beginView() throws IOException {
+    private InputStream send(String text) throws IOException {
         SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve(SocketServer.NAME)));
         opened.add(client);
-        client.write(StandardCharsets.UTF_8.encode("view\n"));
-        InputStream reply = Channels.newInputStream(client);
+        client.write(StandardCharsets.UTF_8.encode(text));
+        return Channels.newInputStream(client);
+    }
+
+    /** Asks for a view, and reads only its first byte. */
+    private InputStream beginView() throws IOException {
+        InputStream reply = send("view\n");
         assertEquals('0', reply.read());
         return reply;
     }
@@ -63,17 +67,31 @@ class SocketServerTest {
     }
 
     @Test
-    void shouldHoldOneViewOnceForAllClients() throws IOException {
-        String view = "0".repeat(1_500_000);
+    void shouldSendOneViewWholeToMoreClientsThanItHasConnections() throws IOException {
+        String view = "0".repeat(1_000_000);
         serve(request -> view);
         List<InputStream> replies = new ArrayList<>();
-        for (int client = 0; client < 200; client++) {
-            replies.add(beginView());
+        for (int client = 0; client < 300; client++) {
+            replies.add(client < 256 ? beginView() : send("view\n"));
         }
 
-        for (InputStream reply : replies) {
-            assertEquals(view.length(), rest(reply));
+        for (int client = 0; client < 300; client++) {
+            assertEquals(view.length() + (client < 256 ? 0 : 1), rest(replies.get(client)));
         }
+    }
+
+    @Test
+    void shouldGiveTheConnectionOfAStalledClientToANewOne() throws IOException {
+        String view = "0".repeat(1_000_000);
+        serve(request -> request.equals("view") ? view : "small");
+        for (int client = 0; client < 256; client++) {
+            beginView();
+        }
+        InputStream waiting = send("other\n");
+
+        clock.addAndGet(Duration.ofSeconds(3).toNanos());
+
+        assertEquals("small\n".length(), rest(waiting));
     }
 
     @Test
