@@ -17,6 +17,7 @@ part() { # HEAP PART VMS
 printf '| Work | CPU, s | Elapsed, s | Outcome |\n|---|---|---|---|\n'
 part 1g import $((vms * 99 / 1000))
 part 1g import $((vms * 99 / 100))
+part 2g start $((vms * 99 / 100))
 part 1g protect $((vms / 10))
 part 256m readers "$vms"
 part 4g kit "$vms"

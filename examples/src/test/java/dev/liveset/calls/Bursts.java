@@ -50,9 +50,9 @@ final class Bursts {
                 cost.outcome() instanceof String remark ? remark : CallCosts.wordFor(cost.outcome()));
     }
 
-    static void importVms(Path directory, int vms) throws IOException {
+    static void importVms(Path directory, int vms, boolean toRun) throws IOException {
         MeasuredPool pool = new MeasuredPool(directory, 3);
-        row("`vm import` of " + vms + " VMs", () -> pool.importVms(vms, false));
+        row("`vm import` of " + vms + " VMs" + (toRun ? ", until all run" : ""), () -> pool.importVms(vms, toRun));
     }
 
     static void protect(Path directory, int vms) throws IOException {

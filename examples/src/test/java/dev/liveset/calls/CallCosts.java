@@ -29,7 +29,8 @@ final class CallCosts {
 
     private static void run(Path directory, String part, int vms) throws IOException {
         switch (part) {
-            case "import" -> Bursts.importVms(directory, vms);
+            case "import" -> Bursts.importVms(directory, vms, false);
+            case "start" -> Bursts.importVms(directory, vms, true);
             case "protect" -> Bursts.protect(directory, vms);
             case "readers" -> Bursts.readers(directory, vms);
             case "kit" -> Bursts.testPool(vms);
