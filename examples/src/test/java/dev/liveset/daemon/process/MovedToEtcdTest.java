@@ -36,7 +36,7 @@ class MovedToEtcdTest {
             String place = "127.0.0.1:" + etcd.getAddress().getPort() + " user=liveset password-file=" + password;
             PoolFile file = PoolFile.read(Files.writeString(
                     directory.resolve("conf"), PoolFile.EXAMPLE.replace("statefile.img", "etcd:http://" + place)));
-            Member.Builder member = HostProcess.inPool(Member.builder().directory(directory), file, null)
+            Member.Builder member = file.configure(Member.builder().directory(directory), null)
                     .pool(file.pool().withStatefile(new StatefilePlace("etcd:" + place, 100)));
 
             assertThrows(LivesetException.class, member::checkTakeover);

@@ -9,7 +9,6 @@ import dev.liveset.daemon.control.ControlClient;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
-import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.daemon.status.Reports;
 import dev.liveset.daemon.support.Terminal;
 import dev.liveset.member.PoolClient;
@@ -243,7 +242,7 @@ public final class RunningHost {
     /** Throws if a running host is too old for an upgrade. With only {@code --state-dir}, the new daemon finds that out. */
     void requireUpgradable() {
         if (stateDirectory == null || !config.equals(CONFIG)) {
-            HostCommand.requireUpgradable(config, directory());
+            HostFile.requireUpgradable(config, directory());
         }
     }
 
