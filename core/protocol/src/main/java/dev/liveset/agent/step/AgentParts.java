@@ -12,7 +12,6 @@ import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.agent.watchdog.OutageReporter;
 import dev.liveset.fencing.FencingPolicy;
-import dev.liveset.quorum.membership.QuorumEngine;
 import dev.liveset.quorum.membership.QuorumRules;
 import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.table.LivesetOnlyRecovery;
@@ -27,7 +26,7 @@ final class AgentParts {
     final VmRecovery recovery;
     final List<Effect> effects = new ArrayList<>();
     final SelfFencing selfFencing;
-    final QuorumEngine quorum;
+    final RendezvousQuorum quorum;
     final LinkEvidence linkEvidence;
     final StatefileLoop statefile;
     final HeartbeatSchedule beats;

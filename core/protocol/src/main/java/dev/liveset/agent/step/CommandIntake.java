@@ -6,7 +6,7 @@ import dev.liveset.agent.fate.FateConfirmations;
 import dev.liveset.agent.step.ForcedLeave.Order;
 import dev.liveset.answers.Refusal;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.table.LivesetOnlyRecovery;
 import dev.liveset.recovery.table.PoolCommand;
@@ -27,7 +27,7 @@ final class CommandIntake implements Command.Taker {
     private final Lifecycle lifecycle;
     private final OnlineDuties duties;
     private final PendingGlobalWrites global;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final VmRecovery recovery;
     private final RecoveryLink link;
     private final List<Event.CommandGiven> deferred = new ArrayList<>();

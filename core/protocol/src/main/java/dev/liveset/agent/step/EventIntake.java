@@ -5,7 +5,7 @@ import dev.liveset.agent.forwarding.CommandForwarding;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.internal.RuleBranch;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.VmRecovery;
 import dev.liveset.statefile.SectionStatus;
@@ -17,7 +17,7 @@ final class EventIntake implements Event.Taker {
     private final Lifecycle lifecycle;
     private final Startup startup;
     private final StatusWatch status;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final VmRecovery recovery;
     private final StatefileLoop statefile;
     private final PendingGlobalWrites global;

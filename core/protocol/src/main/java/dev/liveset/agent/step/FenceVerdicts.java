@@ -5,7 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.quorum.membership.Sightings;
 import dev.liveset.quorum.membership.SurvivalRules;
 import dev.liveset.quorum.membership.SurvivalView;
@@ -17,7 +17,7 @@ import java.util.List;
 final class FenceVerdicts {
     private final PoolConfig pool;
     private final int self;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final PowerFencing power;
     /**
      * For each host: the name of the verdict with which it announced its self-fence, and the incarnation that did so.
@@ -27,7 +27,7 @@ final class FenceVerdicts {
     private final long[] farewellBoot = new long[HostSet.MAX_HOSTS];
     private long unreported;
 
-    FenceVerdicts(PoolConfig pool, int self, QuorumEngine quorum, PowerFencing power) {
+    FenceVerdicts(PoolConfig pool, int self, RendezvousQuorum quorum, PowerFencing power) {
         this.pool = pool;
         this.self = self;
         this.quorum = quorum;

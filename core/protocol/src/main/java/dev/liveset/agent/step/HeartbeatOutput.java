@@ -5,8 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.agent.changes.PoolChanges;
 import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.agent.watchdog.OutageForecast;
-import dev.liveset.quorum.roles.QuorumInput;
-import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.table.VmRecovery;
 import dev.liveset.statefile.sections.HostSection;
 import java.util.List;
@@ -25,8 +24,7 @@ final class HeartbeatOutput {
     private final RegionFailures regions;
     private final OutageForecast forecast;
     private final PoolChanges changes;
-    private final QuorumView quorum;
-    private final QuorumInput joins;
+    private final RendezvousQuorum quorum;
     private final VmRecovery recovery;
     private final List<Effect> effects;
     private final boolean isStrict;
@@ -48,7 +46,6 @@ final class HeartbeatOutput {
         forecast = parts.forecast;
         changes = parts.changes;
         quorum = parts.quorum;
-        joins = parts.quorum;
         recovery = parts.recovery;
         effects = parts.effects;
         isStrict = parts.config.pool().mode() == PoolConfig.Mode.STRICT;
@@ -86,7 +83,7 @@ final class HeartbeatOutput {
                     HostSection.SINCE_0_7 | forecast.sign() | regions.sign(recovery.awaitedHosts());
             changes.beforeWrite(write.section);
             unwelcome = changes.unwelcomeHosts();
-            joins.deferJoins(changes.defersJoins());
+            quorum.deferJoins(changes.defersJoins());
             effects.add(write);
             lease.writeBegins(write.section);
         }
@@ -100,6 +97,6 @@ final class HeartbeatOutput {
 
     /** Tells the quorum which hosts it must not take in. */
     void refuseJoins() {
-        joins.refuseJoins(unwelcome | packets.unfit() | releases.older());
+        quorum.refuseJoins(unwelcome | packets.unfit() | releases.older());
     }
 }

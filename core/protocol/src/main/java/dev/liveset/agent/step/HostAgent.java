@@ -3,8 +3,8 @@ package dev.liveset.agent.step;
 import dev.liveset.agent.watchdog.Arming;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.internal.RuleBranch;
-import dev.liveset.quorum.membership.QuorumEngine;
 import dev.liveset.quorum.membership.QuorumRules;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.table.LivesetOnlyRecovery;
 import dev.liveset.recovery.table.VmRecovery;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.List;
 public final class HostAgent {
     private final AgentParts parts;
     private final QuorumRules rules;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final VmRecovery recovery;
     private final Arming arming;
     private final StallWatch stalls;
@@ -135,7 +135,7 @@ public final class HostAgent {
     }
 
     private RuleBranch proceed(long nowNanos) {
-        if (quorum.fence() != QuorumEngine.Fence.NONE) {
+        if (quorum.fence() != RendezvousQuorum.Fence.NONE) {
             return lifecycle.lose(nowNanos);
         }
         startup.giveUpInTime(nowNanos);

@@ -5,7 +5,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.internal.RuleBranch;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import java.util.List;
 
 /**
@@ -16,7 +16,7 @@ import java.util.List;
 final class PowerFencing {
     private final PoolConfig pool;
     private final long deadlineNanos;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final List<Effect> effects;
     private final long[] askedNanos = new long[HostSet.MAX_HOSTS];
     /** For each host: the latest request, and the incarnation that it refers to. */
@@ -30,7 +30,7 @@ final class PowerFencing {
 
     private long lastCall;
 
-    PowerFencing(AgentConfig config, QuorumEngine quorum, List<Effect> effects) {
+    PowerFencing(AgentConfig config, RendezvousQuorum quorum, List<Effect> effects) {
         this.pool = config.pool();
         this.deadlineNanos = config.powerDeadlineNanos();
         this.quorum = quorum;

@@ -3,14 +3,14 @@ package dev.liveset.agent.step;
 import dev.liveset.HostSet;
 import dev.liveset.agent.checks.HealthCheck;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.quorum.membership.SeenHost;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Remembers the health that each peer reports in its heartbeats, and builds a {@link LivesetReport} on request. */
 final class Reporter {
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final HeartbeatSchedule beats;
     private final HealthCheck health;
     private final StatefileIntake intake;
@@ -23,7 +23,7 @@ final class Reporter {
 
     Reporter(
             AgentConfig config,
-            QuorumEngine quorum,
+            RendezvousQuorum quorum,
             HeartbeatSchedule beats,
             HealthCheck health,
             StatefileIntake intake) {

@@ -2,7 +2,7 @@ package dev.liveset.agent.step;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.quorum.membership.Sightings;
 import java.time.Duration;
 import java.util.Arrays;
@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class SectionRepair {
     private final PoolConfig pool;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final StatefileLoop statefile;
     private final List<Effect> effects;
     private long attempts;
@@ -26,7 +26,7 @@ final class SectionRepair {
 
     private final long[] warnedNanos = new long[HostSet.MAX_HOSTS];
 
-    SectionRepair(AgentConfig config, QuorumEngine quorum, StatefileLoop statefile, List<Effect> effects) {
+    SectionRepair(AgentConfig config, RendezvousQuorum quorum, StatefileLoop statefile, List<Effect> effects) {
         this.pool = config.pool();
         // Attempt numbers must not repeat in an incarnation. A previous agent made fewer attempts than heartbeats.
         attempts = config.resumed() == null ? 0 : config.resumed().said.longSequence;

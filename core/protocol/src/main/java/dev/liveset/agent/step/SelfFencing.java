@@ -9,7 +9,7 @@ import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.fencing.rules.DeadManSwitch;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.quorum.membership.SurvivalJudge;
 import dev.liveset.quorum.membership.SurvivalView;
 import dev.liveset.recovery.table.LastWords;
@@ -94,9 +94,9 @@ final class SelfFencing {
     }
 
     /** Fences this host because the quorum has decided so. */
-    void fenceByQuorum(long nowNanos, QuorumEngine quorum) {
+    void fenceByQuorum(long nowNanos, RendezvousQuorum quorum) {
         SurvivalView view = quorum.survivalView();
-        VerdictCode code = quorum.fence() == QuorumEngine.Fence.STUCK
+        VerdictCode code = quorum.fence() == RendezvousQuorum.Fence.STUCK
                 ? VerdictCode.FAULT_HANDLING_STUCK
                 : verdicts.checked(policy.reason(view.facts(false, false)), nowNanos);
         fence(nowNanos, code, verdicts.judgement(view));

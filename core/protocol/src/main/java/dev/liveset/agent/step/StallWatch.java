@@ -3,7 +3,7 @@ package dev.liveset.agent.step;
 import dev.liveset.Timings;
 import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.agent.watchdog.OutageReporter;
-import dev.liveset.quorum.roles.QuorumInput;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 
 /**
  * Detects that this host was paused between two steps. The peers then look silent through no fault of their own. This
@@ -12,13 +12,14 @@ import dev.liveset.quorum.roles.QuorumInput;
  */
 final class StallWatch {
     private final Timings timings;
-    private final QuorumInput quorum;
+    private final RendezvousQuorum quorum;
     private final LinkEvidence linkEvidence;
     private final Lease lease;
     private final OutageReporter outages;
     private long lastStepNanos;
 
-    StallWatch(Timings timings, QuorumInput quorum, LinkEvidence linkEvidence, Lease lease, OutageReporter outages) {
+    StallWatch(
+            Timings timings, RendezvousQuorum quorum, LinkEvidence linkEvidence, Lease lease, OutageReporter outages) {
         this.outages = outages;
         this.timings = timings;
         this.quorum = quorum;

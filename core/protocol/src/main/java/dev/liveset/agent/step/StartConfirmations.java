@@ -3,7 +3,7 @@ package dev.liveset.agent.step;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.answers.Refusal;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.table.PoolCommand;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.List;
 final class StartConfirmations {
     private final AgentParts parts;
     private final PoolConfig pool;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private boolean isPending;
 
     StartConfirmations(AgentParts parts) {

@@ -5,7 +5,7 @@ import dev.liveset.Timings;
 import dev.liveset.agent.checks.ConfigMismatchCheck;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.RuleBranch;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.quorum.membership.Sightings;
 import dev.liveset.statefile.sections.StatefileSnapshot;
 
@@ -16,7 +16,7 @@ import dev.liveset.statefile.sections.StatefileSnapshot;
 final class Startup {
     private final AgentParts parts;
     private final Lifecycle lifecycle;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final Timings timings;
     private final ConfigMismatchCheck configCheck;
     private long bornNanos = Sightings.NEVER;

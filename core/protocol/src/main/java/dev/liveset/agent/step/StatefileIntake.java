@@ -9,7 +9,7 @@ import dev.liveset.agent.fate.FateWatch;
 import dev.liveset.agent.fate.FenceProof;
 import dev.liveset.internal.ConfigDigest;
 import dev.liveset.internal.PoolState;
-import dev.liveset.quorum.membership.QuorumEngine;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.quorum.membership.Sightings;
 import dev.liveset.recovery.table.RecoveryView;
 import dev.liveset.statefile.SectionStatus;
@@ -25,7 +25,7 @@ final class StatefileIntake {
             "The statefile records a later start of this host than the host remembers, so its clock or its state directory was set back. That is corrected now; start it again. If this machine is a copy of another, give it a host id of its own.";
 
     private final AgentConfig config;
-    private final QuorumEngine quorum;
+    private final RendezvousQuorum quorum;
     private final RecoveryView view;
     private final SectionHistory history;
     private final MachineIdentityCheck machineCheck;
@@ -42,7 +42,7 @@ final class StatefileIntake {
 
     StatefileIntake(
             AgentConfig config,
-            QuorumEngine quorum,
+            RendezvousQuorum quorum,
             RecoveryView view,
             MachineIdentityCheck machineCheck,
             FenceProof proof,

@@ -7,13 +7,25 @@ import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
 import dev.liveset.internal.RuleBranch;
+import dev.liveset.quorum.roles.QuorumView;
 import dev.liveset.statefile.sections.HostSection;
 
 /**
- * The {@link QuorumEngine} that hosts use. It combines the classes of this package to implement the membership rules
- * in <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>.
+ * The quorum as the agent drives it: failure detection, starting, joining, fault handling, the survival rules and the
+ * master lock of <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>. In each step, the agent passes in what it has
+ * received, calls {@link #advance advance}, and publishes what {@link QuorumView} shows.
  */
-public final class RendezvousQuorum implements QuorumEngine {
+public final class RendezvousQuorum implements QuorumView {
+    /** Whether this host must fence itself, and why. */
+    public enum Fence {
+        /** The host may keep running. */
+        NONE,
+        /** The host lost under the survival rules; see {@link #survivalView()}. */
+        JUDGED,
+        /** Fault handling did not reach a decision in time. */
+        STUCK
+    }
+
     private final LivesetState state;
     private final Sightings seen;
     private final Domains domains;
@@ -50,14 +62,24 @@ public final class RendezvousQuorum implements QuorumEngine {
         storage = new StorageLoss(state, judge);
     }
 
-    @Override
+    /**
+     * Starts the quorum once the host is sending heartbeats and writing the statefile. The start timeouts count from
+     * now.
+     *
+     * @param excluded this host's excluded flag, as read from the statefile
+     */
     public void begin(long nowNanos, boolean excluded) {
         begun = true;
         seen.begin(nowNanos);
         start.begin(nowNanos, excluded);
     }
 
-    @Override
+    /**
+     * Replaces {@link #begin} for an agent that resumes a previous agent's incarnation. The host stays online, but
+     * everything else that the previous agent knew is lost, so all waits start again.
+     *
+     * @param said the previous agent's last heartbeat
+     */
     public void resume(long nowNanos, HeartbeatMessage said, long lockGrants) {
         begun = true;
         seen.resume(nowNanos, said);
@@ -69,13 +91,23 @@ public final class RendezvousQuorum implements QuorumEngine {
         }
     }
 
-    @Override
+    /**
+     * Restores more of the previous agent's knowledge after {@link #resume}, so that the host can survive a loss of the
+     * statefile even before its first read. The sets are that agent's {@code gone}, {@code leftBehind} and
+     * {@code excluded}.
+     *
+     * @param stoodNanos how long the host was without an agent, or 0 if unknown
+     */
     public void recall(long gone, long leftBehind, long excluded, long stoodNanos) {
         state.recall(gone, leftBehind, excluded);
         seen.ageWrites(stoodNanos, state.timings.statefileTimeoutNanos() - 3 * state.timings.statefileIntervalNanos());
     }
 
-    @Override
+    /**
+     * Records an administrator's confirmation that a host is off, so this starting host may form a liveset without it.
+     * The confirmation lasts until that host shows a sign of life. Returns false, and records nothing, if it showed one
+     * recently.
+     */
     public boolean confirmOff(long nowNanos, int host) {
         return start.confirmOff(nowNanos, host);
     }
@@ -100,27 +132,32 @@ public final class RendezvousQuorum implements QuorumEngine {
         return state.gone();
     }
 
-    @Override
+    /**
+     * Sets the hosts that a change of the pool keeps out, or whose packets are mostly lost. Their requests to
+     * join are not accepted, and a starting host does not join them.
+     */
     public void refuseJoins(long hosts) {
         state.unwelcome = hosts;
     }
 
-    @Override
+    /** Sets whether this host accepts a request to join only after another member has accepted it. */
     public void deferJoins(boolean defers) {
         state.defersJoins = defers;
     }
 
-    @Override
+    /** Sets the members without the statefile whose answer this host is waiting for as master. */
     public void onAwaited(long hosts) {
         blockers.onAwaited(hosts);
     }
 
-    @Override
+    /**
+     * Reports that this host was paused. Until the given time, it does not treat another host's silence as a failure.
+     */
     public void onOwnStall(long noJudgementUntilNanos) {
         state.noJudgementUntilNanos = Math.max(state.noJudgementUntilNanos, noJudgementUntilNanos);
     }
 
-    @Override
+    /** Handles an accepted heartbeat. */
     public void onHeartbeat(long nowNanos, HeartbeatMessage beat) {
         if (beat.goodbye) {
             state.goodbyes.onGoodbye(beat.hostIndex, beat.incarnation, beat.currentLiveset | beat.proposedLiveset);
@@ -145,46 +182,21 @@ public final class RendezvousQuorum implements QuorumEngine {
         }
     }
 
-    @Override
-    public void onHeartbeat(
-            long nowNanos,
-            int host,
-            long current,
-            long proposed,
-            long hbdomain,
-            long sfdomain,
-            int phase,
-            boolean joining,
-            boolean sr2,
-            boolean accelerate,
-            long incarnation) {
-        HeartbeatMessage beat = new HeartbeatMessage();
-        beat.hostIndex = host;
-        beat.currentLiveset = current;
-        beat.proposedLiveset = proposed;
-        beat.hbdomain = hbdomain;
-        beat.sfdomain = sfdomain;
-        beat.phase = phase;
-        beat.joining = joining;
-        beat.sr2 = sr2;
-        beat.sfAccelerate = accelerate;
-        beat.incarnation = incarnation;
-        onHeartbeat(nowNanos, beat);
-    }
-
-    @Override
+    /**
+     * Handles a heartbeat from a second machine that uses a host's identity. Its content is ignored, but the host is
+     * not considered dead while that machine considers itself a member.
+     */
     public void onSecondMachine(long nowNanos, HeartbeatMessage beat) {
         if (HostSet.contains(beat.currentLiveset, beat.hostIndex)) {
             seen.lives(beat.hostIndex, beat.incarnation, nowNanos);
         }
     }
 
-    @Override
-    public void onAges(long arrivedNanos, HeartbeatMessage beat) {
-        onEcho(arrivedNanos, arrivedNanos, Sightings.NEVER, beat);
-    }
-
-    @Override
+    /**
+     * Handles the ages and the echo in the latest heartbeat.
+     *
+     * @param echoedNanos when this host sent the heartbeat that the packet echoes, or {@code NEVER} if unknown
+     */
     public void onEcho(long nowNanos, long arrivedNanos, long echoedNanos, HeartbeatMessage beat) {
         state.goodbyes.onEcho(beat.hostIndex, beat.incarnation, echoedNanos);
         if (state.majority) {
@@ -192,7 +204,7 @@ public final class RendezvousQuorum implements QuorumEngine {
         }
     }
 
-    @Override
+    /** Ends this host's membership for good. It decides nothing more, and its peers may remove it at once. */
     public void sayGoodbye() {
         boolean mayBeCounted = HostSet.contains(state.current | state.proposed, state.self);
         if (!hasLeft && mayBeCounted && state.pool.mode() == PoolConfig.Mode.STRICT) {
@@ -206,17 +218,23 @@ public final class RendezvousQuorum implements QuorumEngine {
         return host == state.self ? hasLeft : state.goodbyes.hasLeft(host);
     }
 
-    @Override
+    /** Lists a host that is confirmed off as excluded, until it joins again. */
     public void keepOut(int host) {
         state.confirmedHosts.add(host);
     }
 
-    @Override
+    /**
+     * Handles a heartbeat's ages that are given as an array of milliseconds, with -1 for never. The sender is assumed
+     * to vouch for every host that it hears.
+     */
     public void onAges(long arrivedNanos, int host, int[] sinceHeartbeatMillis) {
         silence.majority().onAges(arrivedNanos, host, sinceHeartbeatMillis);
     }
 
-    @Override
+    /**
+     * Handles a usable section from a read that started at {@code beganNanos}. Returns false if the section is older
+     * than one already seen, in which case its content is ignored.
+     */
     public boolean onSection(long beganNanos, long nowNanos, int host, HostSection section) {
         if ((section.networkSigns & NetworkSigns.GOODBYE) != 0) {
             state.goodbyes.onGoodbye(host, section.incarnation, section.currentLiveset | section.proposedLiveset);
@@ -224,22 +242,23 @@ public final class RendezvousQuorum implements QuorumEngine {
         return seen.read(beganNanos, nowNanos, host, section, state.current);
     }
 
-    @Override
-    public boolean onSection(long beganNanos, long nowNanos, int host, Sightings.Section section) {
-        return onSection(beganNanos, nowNanos, host, section.whole());
-    }
-
-    @Override
+    /** Handles a section that was read but is not usable. The fingerprint shows whether its bytes have changed. */
     public void onUnusableSection(long beganNanos, long nowNanos, int host, int fingerprint) {
         seen.readUnusable(beganNanos, nowNanos, host, fingerprint);
     }
 
-    @Override
+    /**
+     * Reports that an I/O error prevented the read that started at {@code beganNanos} from returning the given host's
+     * section.
+     */
     public void onUnreadableSection(long beganNanos, int host) {
         seen.unreadable(beganNanos, host);
     }
 
-    @Override
+    /**
+     * Reports that all sections of a read have been passed in. {@code poolState} is null if the global section was not
+     * usable.
+     */
     public void onReadCompleted(PoolState poolState) {
         if (poolState != null) {
             state.poolState = poolState;
@@ -248,48 +267,58 @@ public final class RendezvousQuorum implements QuorumEngine {
         seen.ownWriteFailed = false;
     }
 
-    @Override
+    /**
+     * Reports that the watchdog is disarmed. This host still takes part in fault handling, but evicts no other host.
+     */
     public void onDisarmed() {
         state.disarmed = true;
     }
 
-    @Override
+    /**
+     * Reports that the given incarnation of a host was seen without power between {@code askedNanos} and
+     * {@code answeredNanos}. This counts only while the host has shown no sign of life since {@code askedNanos}.
+     */
     public void onPowerOff(int host, long incarnation, long askedNanos, long answeredNanos) {
         silence.power().confirmed(host, incarnation, askedNanos, answeredNanos);
     }
 
-    @Override
+    /**
+     * Reports that a host has just announced that it is fencing itself and will stop within {@code livesAtMostNanos}.
+     */
     public void onLastFeed(long nowNanos, int host, long incarnation, long livesAtMostNanos) {
         state.finalFeeds.told(nowNanos, host, incarnation, livesAtMostNanos);
     }
 
-    @Override
+    /** Reports that a read or write of the statefile failed. */
     public void onStatefileFailed() {
         state.statefileAccess = false;
     }
 
-    @Override
+    /** Like {@link #onStatefileFailed}, for a write of this host's section. */
     public void onWriteFailed() {
         seen.ownWriteFailed = true;
         onStatefileFailed();
     }
 
-    @Override
+    /** Requests the master lock, or gives it up. */
     public void wantMaster(boolean wanted) {
         lock.want(wanted);
     }
 
-    @Override
+    /** Sets this host's weight, which must be at least 1. It takes effect the next time the host commits its weight. */
     public void weigh(int weight) {
         state.nextWeight = weight;
     }
 
-    @Override
+    /**
+     * Sets what this host observes about its own network connection, as {@code NetworkSigns} bits. They take effect the
+     * next time the host commits its weight.
+     */
     public void onNetworkSigns(int signs) {
         state.nextSigns = signs;
     }
 
-    @Override
+    /** Updates the state from everything that has been passed in so far. */
     public void advance(long nowNanos) {
         if (!begun || hasLeft) {
             return;
@@ -325,7 +354,6 @@ public final class RendezvousQuorum implements QuorumEngine {
         return start.failure();
     }
 
-    @Override
     public Fence fence() {
         if (!faults.fenced()) {
             return storage.fenced() ? Fence.JUDGED : Fence.NONE;
@@ -333,7 +361,9 @@ public final class RendezvousQuorum implements QuorumEngine {
         return faults.stuck() ? Fence.STUCK : Fence.JUDGED;
     }
 
-    @Override
+    /**
+     * Returns the snapshot on which the last survival decision was based.
+     */
     public SurvivalView survivalView() {
         return storage.fenced() ? storage.view() : faults.view();
     }
@@ -504,7 +534,9 @@ public final class RendezvousQuorum implements QuorumEngine {
         return seen.movedNanos[host];
     }
 
-    @Override
+    /**
+     * Returns a new object with the domains that the host last published.
+     */
     public SeenHost seen(int host) {
         return new SeenHost(
                 seen.heardHbdomain[host], seen.heardSfdomain[host], seen.readHbdomain[host], seen.readSfdomain[host]);
@@ -540,7 +572,10 @@ public final class RendezvousQuorum implements QuorumEngine {
         return faults.mayBeOff();
     }
 
-    @Override
+    /**
+     * Returns the hosts whose unreadable sections this host must overwrite now, so that their removal can proceed. Each
+     * overwrite is returned only once, so the caller must perform it.
+     */
     public long toOverwrite(long nowNanos) {
         long due = faults.toOverwrite(nowNanos);
         state.rules.hit(due == 0 ? null : RuleBranch.BAD_BLOCK_OVERWRITTEN);
@@ -562,7 +597,7 @@ public final class RendezvousQuorum implements QuorumEngine {
         return HostSet.contains(state.poweredOff, host);
     }
 
-    @Override
+    /** Returns whether the incarnation has announced its reset, and the time that it stated has passed. */
     public boolean hasAnnouncedResetPassed(int host, long incarnation) {
         return state.finalFeeds.isOver(host, incarnation);
     }

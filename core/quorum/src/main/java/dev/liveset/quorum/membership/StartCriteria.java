@@ -85,7 +85,7 @@ final class StartCriteria {
         return blockedBy;
     }
 
-    /** See {@link QuorumEngine#confirmOff}. */
+    /** See {@link RendezvousQuorum#confirmOff}. */
     boolean confirmOff(long nowNanos, int host) {
         if (nowNanos - seen.shownNanos(host) < timings.longestTimeoutNanos()) {
             return false;
@@ -175,7 +175,7 @@ final class StartCriteria {
         return null;
     }
 
-    /** See {@link QuorumEngine#running}. */
+    /** See {@link RendezvousQuorum#running}. */
     long running() {
         long writing = stage == Stage.NOT_BEGUN ? seenWriting() : state.sfdomain;
         return writing & ~seen.starting & ~HostSet.of(state.self);

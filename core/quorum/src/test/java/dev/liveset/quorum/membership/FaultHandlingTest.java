@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.HostSet;
 import dev.liveset.Timings;
 import dev.liveset.internal.Phase;
-import dev.liveset.quorum.membership.QuorumEngine.Fence;
 import dev.liveset.quorum.membership.QuorumFixture.Peer;
+import dev.liveset.quorum.membership.RendezvousQuorum.Fence;
 import org.junit.jupiter.api.Test;
 
 /**

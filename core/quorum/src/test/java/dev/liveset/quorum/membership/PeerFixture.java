@@ -55,7 +55,7 @@ final class PeerFixture {
         }
 
         /** Says what the other says. */
-        void mirror(QuorumEngine quorum) {
+        void mirror(RendezvousQuorum quorum) {
             current = quorum.currentLiveset();
             proposed = quorum.proposedLiveset();
             hbdomain = quorum.hbdomain();
@@ -71,7 +71,7 @@ final class PeerFixture {
         }
     }
 
-    final QuorumEngine quorum;
+    final RendezvousQuorum quorum;
     /** Which branches of the rules this host has taken. */
     final RuleTally branches = new RuleTally();
 

@@ -211,7 +211,7 @@ class PowerProofTest {
         int next = 0;
         long answers = fixture.now;
         for (;
-                fixture.isIn(LOST) && fixture.quorum.fence() == QuorumEngine.Fence.NONE;
+                fixture.isIn(LOST) && fixture.quorum.fence() == RendezvousQuorum.Fence.NONE;
                 fixture.step(), without.step()) {
             assertTrue(without.isIn(LOST), "nobody waits longer because of answers");
             if (fixture.now < answers || next == pauses.length) {

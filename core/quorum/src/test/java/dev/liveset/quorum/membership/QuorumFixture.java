@@ -73,7 +73,7 @@ public final class QuorumFixture implements SurvivalJudge {
     public final PoolConfig pool;
     final int self;
     final long all;
-    public final QuorumEngine quorum;
+    public final RendezvousQuorum quorum;
     /** Which branches of the rules this host has taken. */
     final RuleTally branches = new RuleTally();
 
@@ -242,7 +242,7 @@ public final class QuorumFixture implements SurvivalJudge {
     }
 
     /** What the host of this quorum writes into its section. */
-    static void fill(HostSection section, QuorumEngine quorum) {
+    static void fill(HostSection section, RendezvousQuorum quorum) {
         section.starting = quorum.starting();
         section.currentLiveset = quorum.currentLiveset();
         section.proposedLiveset = quorum.proposedLiveset();

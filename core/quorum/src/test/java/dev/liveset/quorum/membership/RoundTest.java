@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Timings;
 import dev.liveset.internal.Phase;
-import dev.liveset.quorum.membership.QuorumEngine.Fence;
 import dev.liveset.quorum.membership.QuorumFixture.Peer;
+import dev.liveset.quorum.membership.RendezvousQuorum.Fence;
 import org.junit.jupiter.api.Test;
 
 /** PROTOCOL.md §5, <i>Fault handling</i>: the five rendezvous, their limits and looks; as in {@link FaultHandlingTest}. */

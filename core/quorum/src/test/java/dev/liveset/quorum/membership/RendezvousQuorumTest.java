@@ -9,12 +9,10 @@ import dev.liveset.PoolConfig;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.RuleBranch;
 import dev.liveset.statefile.sections.HostSection;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 
 /** What a quorum tells of itself and of the others. */
-class QuorumEngineTest {
+class RendezvousQuorumTest {
     private static final long MILLI = QuorumFixture.MILLI;
 
     private final QuorumFixture fixture = QuorumFixture.online(3, 1);
@@ -32,33 +30,6 @@ class QuorumEngineTest {
         fixture.pass(50);
         assertFalse(fixture.quorum.lockRequest());
         assertEquals(-1, fixture.quorum.master());
-    }
-
-    /** The proxy has only the methods that a quorum must have, and passes those on to ours. */
-    @Test
-    void shouldTakePacketsAndSectionsFieldByFieldToo() {
-        QuorumEngine plain = (QuorumEngine) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {QuorumEngine.class},
-                (proxy, method, arguments) -> method.isDefault()
-                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                        : method.invoke(fixture.quorum, arguments));
-        long now = fixture.now * MILLI + 1;
-        long boot = fixture.quorum.incarnation(2);
-        plain.onHeartbeat(now, QuorumPools.beat(2, 0b111, 0b111, 0b110, 0b011, 1, false, false, false, boot));
-        HostSection section = new HostSection();
-        section.incarnation = boot;
-        section.longSequence = 1_000_000;
-        section.currentLiveset = 0b111;
-        section.hbdomain = 0b101;
-        section.sfdomain = 0b100;
-        section.excluded = true;
-
-        assertTrue(plain.onSection(now, now, 2, section));
-        assertEquals(new SeenHost(0b110, 0b011, 0b101, 0b100), fixture.quorum.seen(2));
-        assertEquals(0b100, fixture.quorum.excluded());
-        assertEquals(now, fixture.quorum.heardNanos(2));
-        assertEquals(now, fixture.quorum.movedNanos(2));
     }
 
     @Test
