@@ -557,7 +557,7 @@ class ArchitectureTest {
     void shouldDecideAboutForwardedCommandsOnlyInTheStep() throws Exception {
         assertEquals(
                 Set.of("runtime.host.EffectRunner", "runtime.commands.CommandChannel"),
-                impureUsersOf("dev.liveset.recovery.table.CommandPacket", "dev.liveset.codec.formats.OrderMessage"));
+                impureUsersOf("dev.liveset.recovery.table.CommandPacket"));
     }
 
     /** The runtime only executes the actions of a change, and carries the messages about a new disk. */

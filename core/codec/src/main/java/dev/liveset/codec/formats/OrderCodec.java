@@ -36,7 +36,11 @@ import dev.liveset.codec.bytes.ShortText;
 import dev.liveset.codec.region.AttributeCodec;
 import dev.liveset.codec.region.PoolTableCodec;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.CommandPacket;
+import dev.liveset.recovery.table.CommandPacket.State;
+import dev.liveset.recovery.table.CommandPacket.Ticket;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.VmSetting;
 import java.nio.ByteBuffer;
@@ -87,7 +91,12 @@ public final class OrderCodec implements AutoCloseable {
     /** The argument of a {@link #DEFINE_VM} that must not replace an existing VM. */
     private static final int ONLY_IF_NEW = 1;
 
-    private static final OrderMessage.State[] STATES = OrderMessage.State.values();
+    /** The code of {@link CommandResult#POOL_BUSY} in a packet. Release 0.7.0 sends and expects exactly this text. */
+    private static final String BUSY =
+            "Nothing is commanded while the heartbeat disk is away or the hosts settle who is in the"
+                    + " liveset; try again in a moment.";
+
+    private static final State[] STATES = State.values();
     private static final Reason[] REASONS = Reason.values();
 
     private final PoolIds ids;
@@ -124,9 +133,9 @@ public final class OrderCodec implements AutoCloseable {
      * @throws IllegalArgumentException if a VM's name is longer than 63 bytes
      */
     @SuppressWarnings("EnumOrdinal") // The ordinals are the numbers in the datagram.
-    public ByteBuffer encode(OrderMessage from) {
+    public ByteBuffer encode(CommandPacket from) {
         memory.zero(0, BYTES);
-        memory.putInt(MAGIC, from.isOrder() ? COMMAND_MAGIC : ANSWER_MAGIC);
+        memory.putInt(MAGIC, from.isCommand() ? COMMAND_MAGIC : ANSWER_MAGIC);
         memory.putInt(VERSION, VERSION_VALUE);
         ids.generation.putBinary(memory, GENERATION);
         memory.putInt(FROM, from.from());
@@ -135,8 +144,8 @@ public final class OrderCodec implements AutoCloseable {
         memory.putLong(NUMBER, from.number());
         memory.putLong(TICKET_INCARNATION, from.ticket().incarnation());
         memory.putLong(TICKET_NANOS, from.ticket().nanos());
-        if (from.isOrder()) {
-            memory.putInt(KIND, putCommand(from.order()));
+        if (from.isCommand()) {
+            memory.putInt(KIND, putCommand(from.command()));
         } else {
             memory.putInt(KIND, from.state().ordinal());
             putAnswer(from);
@@ -153,7 +162,7 @@ public final class OrderCodec implements AutoCloseable {
      *
      * @param sourceHost the index of the host whose address it came from, or -1 if the address is unknown
      */
-    public OrderMessage decode(ByteBuffer datagram, int sourceHost) {
+    public CommandPacket decode(ByteBuffer datagram, int sourceHost) {
         if (!isOrder(datagram)) {
             return null;
         }
@@ -173,20 +182,20 @@ public final class OrderCodec implements AutoCloseable {
         return memory.getInt(MAGIC) == COMMAND_MAGIC ? order(sourceHost) : answer(sourceHost);
     }
 
-    private OrderMessage order(int from) {
+    private CommandPacket order(int from) {
         PoolCommand order = getCommand(memory.getInt(KIND));
         return order == null
                 ? null
-                : OrderMessage.order(from, self, memory.getLong(INCARNATION), memory.getLong(NUMBER), ticket(), order);
+                : CommandPacket.of(from, self, memory.getLong(INCARNATION), memory.getLong(NUMBER), ticket(), order);
     }
 
-    private OrderMessage answer(int from) {
+    private CommandPacket answer(int from) {
         int state = memory.getInt(KIND);
         if (state < 0 || state >= STATES.length || !ShortText.isValid(TEXT_BYTES, memory, CONTENT)) {
             return null;
         }
         String text = ShortText.get(memory, CONTENT);
-        return new OrderMessage(
+        return new CommandPacket(
                 from,
                 self,
                 memory.getLong(INCARNATION),
@@ -194,19 +203,20 @@ public final class OrderCodec implements AutoCloseable {
                 ticket(),
                 null,
                 STATES[state],
-                text,
-                getReason(STATES[state], text),
+                text.equals(BUSY) ? CommandResult.POOL_BUSY.sentence() : text,
+                text.equals(BUSY) ? Reason.BUSY : getReason(STATES[state], text),
                 text.isEmpty() ? memory.getLong(ANSWER_UNCHANGED) : 0);
     }
 
     /** An older release ignores what follows the text. */
-    private void putAnswer(OrderMessage answer) {
+    private void putAnswer(CommandPacket answer) {
         memory.putLong(ANSWER_UNCHANGED, answer.unchangedIn());
-        ShortText.putCut(answer.sentence(), TEXT_BYTES - 1, memory, CONTENT);
+        boolean isBusy = answer.sentence().equals(CommandResult.POOL_BUSY.sentence());
+        ShortText.putCut(isBusy ? BUSY : answer.sentence(), TEXT_BYTES - 1, memory, CONTENT);
         memory.putByte(ANSWER_REASON, (byte) (answer.reason().ordinal() + 1));
     }
 
-    private Reason getReason(OrderMessage.State state, String text) {
+    private Reason getReason(State state, String text) {
         int code = memory.getInt(CONTENT) < TEXT_BYTES ? memory.getByte(ANSWER_REASON) & 0xff : 0;
         if (code > 0) {
             return code <= REASONS.length ? REASONS[code - 1] : Reason.OTHER;
@@ -214,11 +224,11 @@ public final class OrderCodec implements AutoCloseable {
             return Reason.NONE;
         }
         // A master of 0.7.0 sends only words, and warns of nothing else.
-        return state == OrderMessage.State.DONE ? Reason.BREAKS_FAILOVER_PLAN : Refusal.reasonIn(text);
+        return state == State.DONE ? Reason.BREAKS_FAILOVER_PLAN : Refusal.reasonIn(text);
     }
 
-    private OrderTicket ticket() {
-        return new OrderTicket(memory.getLong(TICKET_INCARNATION), memory.getLong(TICKET_NANOS));
+    private Ticket ticket() {
+        return new Ticket(memory.getLong(TICKET_INCARNATION), memory.getLong(TICKET_NANOS));
     }
 
     /** Writes the command's content and returns the number of its kind. */

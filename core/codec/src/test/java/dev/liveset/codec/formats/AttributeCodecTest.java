@@ -15,6 +15,8 @@ import dev.liveset.codec.region.SlotLayout;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.CommandPacket;
+import dev.liveset.recovery.table.CommandPacket.Ticket;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
@@ -105,8 +107,8 @@ class AttributeCodecTest {
                     PoolCommand.edit(PREFERRING, Set.of(VmSetting.ATTRIBUTES, VmSetting.NAME)),
                     PoolCommand.editHost(2, RACK),
                     PoolCommand.editPool(Attributes.NONE.with(Attribute.TOLERATE_RACK, false)))) {
-                ByteBuffer datagram = sender.encode(OrderMessage.order(0, 1, 9, 4, OrderTicket.NONE, command));
-                assertEquals(command, master.decode(datagram, 0).order());
+                ByteBuffer datagram = sender.encode(CommandPacket.of(0, 1, 9, 4, Ticket.NONE, command));
+                assertEquals(command, master.decode(datagram, 0).command());
                 assertEquals(15, datagram.order(ByteOrder.LITTLE_ENDIAN).getInt(CommandLayout.KIND));
             }
         }

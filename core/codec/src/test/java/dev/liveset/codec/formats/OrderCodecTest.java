@@ -13,11 +13,13 @@ import dev.liveset.VmId;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.bytes.CheckedMemory;
-import dev.liveset.codec.formats.OrderMessage.State;
 import dev.liveset.codec.packet.CommandLayout;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.CommandPacket;
+import dev.liveset.recovery.table.CommandPacket.State;
+import dev.liveset.recovery.table.CommandPacket.Ticket;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.VmSetting;
 import java.nio.ByteBuffer;
@@ -33,7 +35,7 @@ class OrderCodecTest {
     private static final VmId VM = new VmId(0x0123456789abcdefL, 0xfedcba9876543210L);
     private static final PoolKeys KEYS = PoolKeys.of(new byte[16]);
     private static final Attributes RACK = new Attributes("rack=a");
-    private static final OrderTicket TICKET = new OrderTicket(77, -5);
+    private static final Ticket TICKET = new Ticket(77, -5);
 
     private final OrderCodec giver = new OrderCodec(TestPool.strict(), 0, KEYS);
     private final OrderCodec master = new OrderCodec(TestPool.strict(), 1, KEYS);
@@ -89,7 +91,7 @@ class OrderCodecTest {
                 Arrays.stream(PoolCommand.class.getPermittedSubclasses()).collect(Collectors.toSet()),
                 allKinds().stream().map(PoolCommand::getClass).collect(Collectors.toSet()));
         for (PoolCommand command : allKinds()) {
-            OrderMessage order = OrderMessage.order(0, 1, 9, 4, TICKET, command);
+            CommandPacket order = CommandPacket.of(0, 1, 9, 4, TICKET, command);
             assertEquals(order, master.decode(giver.encode(order), 0));
         }
     }
@@ -100,7 +102,7 @@ class OrderCodecTest {
         List<String> sums = new ArrayList<>();
         for (PoolCommand command : allKinds()) {
             CRC32C sum = new CRC32C();
-            sum.update(giver.encode(OrderMessage.order(0, 1, 9, 4, TICKET, command)));
+            sum.update(giver.encode(CommandPacket.of(0, 1, 9, 4, TICKET, command)));
             sums.add(Long.toHexString(sum.getValue()));
         }
         assertEquals(
@@ -112,26 +114,26 @@ class OrderCodecTest {
 
     @Test
     void shouldBringEveryAnswerBackAndCutALongOne() {
-        OrderMessage order = OrderMessage.order(0, 1, 9, 4, OrderTicket.NONE, new PoolCommand.EnableHa(true));
+        CommandPacket order = CommandPacket.of(0, 1, 9, 4, Ticket.NONE, new PoolCommand.EnableHa(true));
         for (State state : State.values()) {
-            OrderMessage answer = order.answer(TICKET, state, "VM db1 läuft.");
+            CommandPacket answer = order.answer(TICKET, state, "VM db1 läuft.");
             assertEquals(answer, giver.decode(master.encode(answer), 1));
         }
-        OrderMessage longest = giver.decode(master.encode(order.answer(TICKET, State.REFUSED, "ä".repeat(9_999))), 1);
+        CommandPacket longest = giver.decode(master.encode(order.answer(TICKET, State.REFUSED, "ä".repeat(9_999))), 1);
         assertEquals("ä".repeat(CommandLayout.TEXT_BYTES / 2 - 1), longest.sentence());
     }
 
-    private static OrderMessage answer(State state, String text, Reason reason, long unchangedIn) {
-        return new OrderMessage(1, 0, 9, 4, TICKET, null, state, text, reason, unchangedIn);
+    private static CommandPacket answer(State state, String text, Reason reason, long unchangedIn) {
+        return new CommandPacket(1, 0, 9, 4, TICKET, null, state, text, reason, unchangedIn);
     }
 
     @Test
     void shouldCarryEachReasonWhateverTheTextSays() {
         for (Reason reason : Reason.values()) {
-            OrderMessage answer = answer(State.REFUSED, "The pool has no host 7.", reason, 0);
+            CommandPacket answer = answer(State.REFUSED, "The pool has no host 7.", reason, 0);
             assertEquals(answer, giver.decode(master.encode(answer), 1));
         }
-        OrderMessage unchanged = answer(State.DONE, "", Reason.NONE, 1L << 40);
+        CommandPacket unchanged = answer(State.DONE, "", Reason.NONE, 1L << 40);
         assertEquals(unchanged, giver.decode(master.encode(unchanged), 1));
     }
 
@@ -148,7 +150,7 @@ class OrderCodecTest {
         assertEquals(Reason.OTHER, reasonWithLastByte(answer(State.REFUSED, text, Reason.BUSY, 0), 200, 0));
     }
 
-    private Reason reasonWithLastByte(OrderMessage answer, int value, int longer) {
+    private Reason reasonWithLastByte(CommandPacket answer, int value, int longer) {
         try (CheckedMemory memory = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
             memory.copyFrom(master.encode(answer), 0);
             memory.putByte(CommandLayout.ANSWER_REASON, (byte) value);
@@ -168,7 +170,7 @@ class OrderCodecTest {
 
     @Test
     void shouldBelieveNothingThatIsDamagedForgedOrNotForThisHost() {
-        OrderMessage order = OrderMessage.order(0, 1, 9, 4, TICKET, new PoolCommand.ShutdownVm(VM));
+        CommandPacket order = CommandPacket.of(0, 1, 9, 4, TICKET, new PoolCommand.ShutdownVm(VM));
         ByteBuffer sound = giver.encode(order);
         for (int at = 0; at < sound.limit(); at++) {
             ByteBuffer damaged =
@@ -189,7 +191,7 @@ class OrderCodecTest {
 
     @Test
     void shouldBeNoHeartbeatForAHostThatDoesNotKnowOrders() {
-        ByteBuffer order = giver.encode(OrderMessage.order(0, 1, 9, 4, TICKET, new PoolCommand.EnableHa(true)));
+        ByteBuffer order = giver.encode(CommandPacket.of(0, 1, 9, 4, TICKET, new PoolCommand.EnableHa(true)));
         assertTrue(OrderCodec.isOrder(order));
         HeartbeatMessage untouched = new HeartbeatMessage();
         try (PoolCodec heartbeats = new PoolCodec(TestPool.strict(), 1, KEYS);
@@ -206,7 +208,7 @@ class OrderCodecTest {
     @Test
     void shouldRefuseANameThatNoTableCanHold() {
         VmRecord vm = VmRecord.agile(VM, "x".repeat(64), 1, VmRecord.Protection.RESTART);
-        OrderMessage order = OrderMessage.order(0, 1, 9, 4, TICKET, new PoolCommand.DefineVm(vm));
+        CommandPacket order = CommandPacket.of(0, 1, 9, 4, TICKET, new PoolCommand.DefineVm(vm));
         assertThrows(IllegalArgumentException.class, () -> giver.encode(order));
     }
 }

@@ -4,7 +4,7 @@ import dev.liveset.Reason;
 import dev.liveset.recovery.CommandResult;
 
 /**
- * A pool command on its way to the master, or the master's answer, as the agent sees it.
+ * A pool command on its way to the master, or the master's answer.
  *
  * @param incarnation identifies the agent that issued the command
  * @param number counts that agent's commands from 1; a command is executed at most once under each number
@@ -31,13 +31,16 @@ public record CommandPacket(
         public static final Ticket NONE = new Ticket(0, 0);
     }
 
-    /** The answer to a command. Only the last two are not final. */
+    /** The answer to a command. Only the last two are not final. The ordinal is the number in the datagram. */
     public enum State {
         DONE,
+        /** The recipient has not carried out the command, and never will under this number. */
         NOT_MASTER,
         REFUSED,
+        /** The recipient started the command, but cannot tell whether it will take effect. */
         UNKNOWN,
         UNDER_WAY,
+        /** The recipient has not started the command, because its ticket was missing or had expired. */
         NEEDS_TICKET
     }
 
