@@ -115,12 +115,18 @@ class PoolChangesTest {
 
     @Test
     void shouldBuildTheFormerConfigurationWhenTheNextOneFails() {
-        assertSame(pool, Successor.build(larger, pool, config -> {
-            if (config == larger) {
-                throw error("The port is taken.");
-            }
-            return config;
-        }));
+        assertSame(
+                pool,
+                Successor.build(
+                        larger,
+                        pool,
+                        config -> {
+                            if (config == larger) {
+                                throw error("The port is taken.");
+                            }
+                            return config;
+                        },
+                        report -> {}));
     }
 
     @Test

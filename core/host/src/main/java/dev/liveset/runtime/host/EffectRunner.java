@@ -7,9 +7,7 @@ import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.agent.step.ReplacementRule.Occasion;
-import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.calls.EmbedderCalls;
@@ -359,14 +357,6 @@ final class EffectRunner implements Effect.Taker {
     }
 
     /**
-     * Ends shadow mode at the next tick, using this watchdog. Any thread may call this. Each call is a pending command,
-     * so the limit on pending commands applies.
-     */
-    void armFromShadow(Watchdog port, long commandId) {
-        wishes.add(() -> futures.answer(commandId, armNow(port)));
-    }
-
-    /**
      * Ends only the agent at the next tick, so that a successor can take over. Any thread may call this. The agent does
      * not end during a hypervisor call, because the successor could not start until that call returns.
      *
@@ -393,23 +383,5 @@ final class EffectRunner implements Effect.Taker {
     private String whyNotReplaceable(Occasion occasion) {
         String refusal = hostContext.machine().resumeNotes().refusal(occasion, futures.status());
         return refusal == null && !calls.isIdle() ? "A call to the hypervisor has not returned yet." : refusal;
-    }
-
-    private CommandResult armNow(Watchdog port) {
-        PoolStatus status = futures.status();
-        if (!guard.isShadow()) {
-            return CommandResult.refused("This host is not in shadow mode.");
-        }
-        if (ended || status == null || !status.online() || !status.statefileAccess()) {
-            return CommandResult.refused(
-                    "This host can be armed only while it is online and has the statefile; try again.");
-        }
-        try {
-            ownEvents.add(guard.armFromShadow(port));
-            log.info("Shadow mode is over: the watchdog is armed.");
-            return CommandResult.OK;
-        } catch (LivesetException e) {
-            return CommandResult.refused(e.getMessage());
-        }
     }
 }

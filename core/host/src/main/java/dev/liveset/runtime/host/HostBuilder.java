@@ -151,7 +151,6 @@ public final class HostBuilder extends LivesetHost.Builder {
     /**
      * Selects shadow mode, a trial mode without a watchdog. The host takes part in the pool as usual but is never
      * reset. When it would have fenced itself, it only reports {@link HostEnd.WouldHaveFenced}.
-     * {@link HostRuntime#arm} ends shadow mode.
      *
      * <p>The host tells the pool that it is not armed, so its VMs are never restarted elsewhere without an
      * operator's confirmation. In shadow mode, the host runs the pool's VMs only if {@link #acceptsUnarmed} is set.

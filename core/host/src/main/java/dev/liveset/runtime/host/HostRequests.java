@@ -12,7 +12,6 @@ import dev.liveset.agent.step.LivesetReport;
 import dev.liveset.agent.step.ReplacementRule.Occasion;
 import dev.liveset.answers.Refusal;
 import dev.liveset.answers.Why;
-import dev.liveset.fencing.Watchdog;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.changes.ChangeRunner;
 import dev.liveset.runtime.commands.VmGoal;
@@ -178,16 +177,6 @@ public final class HostRequests {
 
     private static CommandResult unless(String refusal) {
         return refusal == null ? CommandResult.OK : CommandResult.refused(refusal);
-    }
-
-    CompletableFuture<CommandResult> armFromShadow(Watchdog watchdog) {
-        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
-        long id = newCommand(answer, CommandResult.Status.REFUSED);
-        if (id >= 0) {
-            runner.armFromShadow(watchdog, id);
-            abandonIfOver();
-        }
-        return answer;
     }
 
     /** Returns the id of a new command. Returns -1 if it is refused; its future then already has the reason. */

@@ -171,14 +171,6 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
                 && !hypervisor.runsVmsAsChildren();
     }
 
-    /** Leaves shadow mode. Once the result is {@code DONE}, the host owns the watchdog. */
-    public CompletableFuture<CommandResult> arm(Watchdog watchdog) {
-        if (missesVms(watchdog, spec.hypervisor())) {
-            return CompletableFuture.completedFuture(CommandResult.refused(MISSES_VMS));
-        }
-        return requests.armFromShadow(watchdog);
-    }
-
     /** Describes the exceptions that the application's code has thrown within the last minute. */
     public Optional<String> problem() {
         return assembly == null ? Optional.empty() : assembly.errors.recent();
@@ -281,10 +273,6 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     /** Whether this host takes over the watchdog and VMs of an agent with the same configuration. */
     public boolean resumes() {
         return resumes;
-    }
-
-    public PoolConfig pool() {
-        return spec.pool();
     }
 
     /** Returns the latest status, or null if there is none yet. */

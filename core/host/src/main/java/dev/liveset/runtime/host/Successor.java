@@ -4,7 +4,6 @@ import dev.liveset.PoolConfig;
 import dev.liveset.runtime.support.Failures;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.LoggerFactory;
 
 /**
  * Builds a host's next agent after the previous one has stopped for a configuration change (see
@@ -24,12 +23,8 @@ public final class Successor {
      * @param next the configuration that the {@link HostBuilder#changes} callback received
      * @param former the configuration of the agent that has stopped
      * @param build builds the host, or your wrapper around it; if it throws, it must first close whatever it has opened
+     * @param log gets the report of a fallback
      */
-    public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build) {
-        return build(next, former, build, LoggerFactory.getLogger("dev.liveset")::error);
-    }
-
-    /** The same, but a fallback is reported to {@code log}. */
     public static <T> T build(PoolConfig next, PoolConfig former, Function<PoolConfig, T> build, Consumer<String> log) {
         try {
             return build.apply(next);

@@ -1,14 +1,10 @@
 package dev.liveset.agent.step;
 
-import dev.liveset.HostSet;
-import dev.liveset.agent.step.ReplacementRule.Occasion;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
-import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.PoolTable;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * An immutable snapshot of what one host knows about itself and the pool. Sets of hosts are {@link dev.liveset.HostSet}
@@ -54,21 +50,5 @@ public record PoolStatus(
         boolean online) {
     public PoolStatus {
         claims = List.copyOf(claims);
-    }
-
-    /** Whether the VM should run but is not assigned to a host of the liveset. One that is assigned may be down too. */
-    public boolean isWaiting(VmRecord vm) {
-        return vm.shouldRun()
-                && (vm.assignment() == null
-                        || !HostSet.contains(liveset, vm.assignment().host()));
-    }
-
-    /**
-     * Returns why this is a bad moment to replace the host's agent, for example for an upgrade or a new key. The result
-     * is empty if the host is online, uses the statefile, hears all members, and is not starting, stopping or migrating
-     * a VM.
-     */
-    public Optional<String> restartRefusal() {
-        return Optional.ofNullable(ReplacementRule.refusal(Occasion.PLANNED, null, this));
     }
 }

@@ -24,15 +24,9 @@ public final class SlotHandover {
     private final Supplier<Fates> fates;
 
     /**
-     * Creates the checks for one agent.
-     *
      * @param hasTable false if the application keeps track of the VMs itself
+     * @param fates what the application's scheduler must first hear of a host's loss
      */
-    public SlotHandover(PoolConfig running, boolean hasTable) {
-        this(running, hasTable, () -> Fates.NONE);
-    }
-
-    /** Creates the checks for an agent whose application has a scheduler, which must first hear of a host's loss. */
     public SlotHandover(PoolConfig running, boolean hasTable, Supplier<Fates> fates) {
         this.fates = fates;
         this.running = running;

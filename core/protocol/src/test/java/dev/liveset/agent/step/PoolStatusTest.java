@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
+import dev.liveset.agent.step.ReplacementRule.Occasion;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PoolStatusTest {
@@ -16,7 +16,7 @@ class PoolStatusTest {
 
     @Test
     void shouldAllowARestartWhileVmsAreRunning() {
-        assertEquals(Optional.empty(), status(true, true, ClaimState.RUNNING).restartRefusal());
+        assertEquals(null, ReplacementRule.refusal(Occasion.PLANNED, null, status(true, true, ClaimState.RUNNING)));
     }
 
     @Test
@@ -35,7 +35,7 @@ class PoolStatusTest {
     }
 
     private static void assertRefused(String reason, PoolStatus status) {
-        String refusal = status.restartRefusal().orElseThrow();
+        String refusal = ReplacementRule.refusal(Occasion.PLANNED, null, status);
         assertTrue(refusal.contains(reason), refusal);
     }
 
