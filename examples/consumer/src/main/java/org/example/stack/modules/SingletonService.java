@@ -47,7 +47,7 @@ public final class SingletonService {
         FencingPolicy policy = FencingPolicy.of(PoolConfig.Policy.XENSERVER); // MAJORITY on Ceph, Gluster or DRBD
         FailoverPlanner planner = new SearchingPlanner(); // It has work only once vms(...) replaces withoutVms().
         return Member.builder()
-                .statefile(shared.resolve("statefile").toString())
+                .statefile(shared.resolve("statefile").toAbsolutePath().toString())
                 .createIfMissing("service", hosts, TimingPresets.from(Duration.ofSeconds(3)))
                 .self(self)
                 .directory(own)
