@@ -58,21 +58,6 @@ public final class SimPools {
         return of(hosts, timings, PoolConfig.Mode.INTEROP);
     }
 
-    /**
-     * Returns a pool that may include hosts running XenServer's HA daemon, with timings in whole seconds that pass all
-     * of Liveset's timing checks.
-     */
-    public static PoolConfig provenInterop(int hosts) {
-        Timings timings = onQuickDisk()
-                .channels(Duration.ofSeconds(1), Duration.ofSeconds(4))
-                .watchdog(Duration.ofSeconds(9), Duration.ofSeconds(9))
-                .join(Duration.ofSeconds(20), Duration.ofSeconds(20))
-                .pauseBudget(Duration.ofSeconds(1))
-                .drift(0.01)
-                .build();
-        return interop(hosts, timings);
-    }
-
     /** Returns the bounds that simulated disks and watchdogs meet, and a pause budget of half a second. */
     static Timings.Builder onQuickDisk() {
         return Timings.builder()

@@ -68,19 +68,6 @@ public record SimSettings(
                 .build();
     }
 
-    /**
-     * Like {@link #rough}, but for pools that include hosts running xhad, XenServer's HA daemon. Packets are never
-     * corrupted, because xhad's packets have no checksum of their own and xhad relies on UDP to drop corrupted ones.
-     * Hypervisor calls never fail, because the simulator does not check how such pools handle those failures.
-     */
-    public static SimSettings roughMixed() {
-        SimSettings rough = rough();
-        return rough.toBuilder()
-                .packets(rough.packetLoss, rough.packetRepeat, 0)
-                .callTrouble(0, 0)
-                .build();
-    }
-
     /** Like {@link #rough}, but disk writes often fail and then reach the disk later anyway. */
     public static SimSettings failingDisk() {
         return rough().withFailingDisk();

@@ -32,7 +32,7 @@ class MixedSchedulesTest {
     @ParameterizedTest
     @MethodSource("hosts")
     void shouldKeepOurHostsAndTheirVmsSafeBesideTheOriginal(int hosts) {
-        keepsSafe(SimPools.provenInterop(hosts), SCHEDULES);
+        keepsSafe(provenInterop(hosts), SCHEDULES);
     }
 
     /** Where a tenth of T2 is longer than the original's haste: ours hurries as much as it does. */
@@ -52,18 +52,46 @@ class MixedSchedulesTest {
     }
 
     private static void keepsSafe(PoolConfig pool, int schedules) {
-        Campaign.play(schedules, new MixedSimulation(pool, SimSettings.roughMixed())::run, "evictions by ours");
+        Campaign.play(schedules, new MixedSimulation(pool, roughMixed())::run, "evictions by ours");
     }
 
     @Test
     void shouldTellTheSameStoryForTheSameSeed() {
         Schedule schedule =
-                new MixedScheduleGenerator(SimPools.provenInterop(3), SimSettings.roughMixed(), 7).generate();
+                new MixedScheduleGenerator(provenInterop(3), roughMixed(), 7).generate();
         PoolComposition makeup =
-                XhadProcess.on(0b011, XhadTimings.of(SimPools.provenInterop(3).timings()));
+                XhadProcess.on(0b011, XhadTimings.of(provenInterop(3).timings()));
         RunReport first = new MixedRun(schedule, makeup, true).run();
         RunReport second = new MixedRun(schedule, makeup, true).run();
         assertTrue(first.story().size() > 30, first.story()::toString);
         assertEquals(first.story(), second.story());
+    }
+
+    /**
+     * Like {@link SimSettings#rough}, but for pools that include hosts running xhad, XenServer's HA daemon. Packets are never
+     * corrupted, because xhad's packets have no checksum of their own and xhad relies on UDP to drop corrupted ones.
+     * Hypervisor calls never fail, because the simulator does not check how such pools handle those failures.
+     */
+    private static SimSettings roughMixed() {
+        SimSettings rough = SimSettings.rough();
+        return rough.toBuilder()
+                .packets(rough.packetLoss(), rough.packetRepeat(), 0)
+                .callTrouble(0, 0)
+                .build();
+    }
+
+    /**
+     * Returns a pool that may include hosts running XenServer's HA daemon, with timings in whole seconds that pass all
+     * of Liveset's timing checks.
+     */
+    private static PoolConfig provenInterop(int hosts) {
+        Timings timings = SimPools.onQuickDisk()
+                .channels(Duration.ofSeconds(1), Duration.ofSeconds(4))
+                .watchdog(Duration.ofSeconds(9), Duration.ofSeconds(9))
+                .join(Duration.ofSeconds(20), Duration.ofSeconds(20))
+                .pauseBudget(Duration.ofSeconds(1))
+                .drift(0.01)
+                .build();
+        return SimPools.interop(hosts, timings);
     }
 }

@@ -212,7 +212,6 @@ public final class HostBuilder extends LivesetHost.Builder {
     }
 
     /** Lets this host take its disks over from the last agent, and leave them open for the next one. */
-    @SuppressWarnings("exports")
     public HostBuilder keepDisksIn(KeptDisks kept) {
         keptDisks = kept;
         return this;

@@ -78,7 +78,6 @@ public final class HostRequests {
      *
      * @param newerThan the sequence of the newest table that does not yet contain the command
      */
-    @SuppressWarnings("exports")
     public CompletableFuture<CommandResult> await(VmGoal goal, long newerThan, long patienceNanos) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);

@@ -16,6 +16,5 @@ public interface PoolListener {
     void onEvent(PoolEvent event);
 
     /** Called on the agent's thread, so that a slow listener can neither delay nor displace a run. Must not block. */
-    @SuppressWarnings("exports")
     default void onRun(RunNews run) {}
 }

@@ -57,7 +57,6 @@ public final class VirtualHost {
         /**
          * Returns the host's state files. Throws {@link dev.liveset.LivesetException} if another agent is using them.
          */
-        @SuppressWarnings("exports")
         StateFiles stateFiles();
 
         /** Returns what the last agent has noted in the state files, without opening them. May be null. */

@@ -296,7 +296,6 @@ public interface Effect {
     }
 
     /** Tells the journal that a VM's run on this host has begun or ended. */
-    @SuppressWarnings("exports")
     record ReportRun(RunNews run) implements Effect {
         @Override
         public void giveTo(Taker taker) {

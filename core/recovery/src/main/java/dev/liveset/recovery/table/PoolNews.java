@@ -22,6 +22,9 @@ public interface PoolNews {
     /** A notification that is only shown, and so needs no type of its own. */
     record Message(String sentence) implements PoolNews {}
 
+    /** The same, about a VM. */
+    record VmMessage(VmId vm, String sentence) implements PoolNews {}
+
     /**
      * A host announced in its last heartbeats that it is fencing itself.
      *
@@ -60,12 +63,6 @@ public interface PoolNews {
     /** A VM was paused or resumed. A paused VM keeps its memory and disks, and Liveset does not restart it. */
     record Paused(VmId vm, int host, boolean paused, String sentence) implements PoolNews {}
 
-    /**
-     * A VM has stopped and will not be restarted. Either it was suspended to disk, or it is configured to stay down
-     * after the guest or an administrator shuts it down.
-     */
-    record StaysDown(VmId vm, int host, VmState how, String sentence) implements PoolNews {}
-
     /** Another tool has moved a VM to a different host. Liveset leaves it there. */
     record MovedByOthers(VmId vm, int host, String sentence) implements PoolNews {}
 
@@ -94,17 +91,8 @@ public interface PoolNews {
      */
     record StatefileRestored(String sentence) implements PoolNews {}
 
-    /** A migration failed or missed its deadline. The VM usually stays where it was, but it may still arrive. */
-    record MoveFailed(VmId vm, int host, int to, String sentence) implements PoolNews {}
-
     /** A VM has ended before its live migration was complete, so the destination, {@code host}, is starting it. */
     record EndedDuringMove(VmId vm, int host, String sentence) implements PoolNews {}
-
-    /** A guest's power was cut, because its stop was forced or could not wait. */
-    record PoweredOff(VmId vm, int host, String sentence) implements PoolNews {}
-
-    /** The hypervisor could not start or stop a VM. The message includes the hypervisor's error. */
-    record CallFailed(VmId vm, int host, String sentence) implements PoolNews {}
 
     /** All hosts have lost access to the statefile, or have regained it. No host fences itself because of this. */
     record DiskLost(boolean lost, String sentence) implements PoolNews {}
@@ -132,13 +120,4 @@ public interface PoolNews {
 
     /** This host's hypervisor has given a {@linkplain PoolLink#warn warning}, about a VM or else about the host. */
     record HypervisorWarning(@Nullable VmId vm, String sentence) implements PoolNews {}
-
-    /** A host's health check has started to fail, or passes again. */
-    record HostDegraded(int host, boolean degraded, String sentence) implements PoolNews {}
-
-    /** A guest has stopped answering the liveness probe, or answers again. The message says whether it is reset. */
-    record GuestHung(VmId vm, int host, boolean hung, String sentence) implements PoolNews {}
-
-    /** The hypervisor has paused a VM because of a disk error, or the VM has recovered from one. */
-    record DiskFailed(VmId vm, int host, boolean failing, String sentence) implements PoolNews {}
 }

@@ -70,7 +70,6 @@ public interface RecoveryActions {
     void tell(PoolNews news);
 
     /** Tells the journal about a VM's run on this host. */
-    @SuppressWarnings("exports")
     void report(RunNews run);
 
     /** Sends back the result of a command that was passed to {@link VmRecovery#onCommand}. */
