@@ -57,8 +57,7 @@ class MixedSchedulesTest {
 
     @Test
     void shouldTellTheSameStoryForTheSameSeed() {
-        Schedule schedule =
-                new MixedScheduleGenerator(provenInterop(3), roughMixed(), 7).generate();
+        Schedule schedule = new MixedScheduleGenerator(provenInterop(3), roughMixed(), 7).generate();
         PoolComposition makeup =
                 XhadProcess.on(0b011, XhadTimings.of(provenInterop(3).timings()));
         RunReport first = new MixedRun(schedule, makeup, true).run();

@@ -27,7 +27,7 @@ class OlderReleaseTest {
                 "16 leave h3",
                 "25 power-on h3",
                 "40 expect-online 110",
-                "40 expect-ended h3 CANNOT_JOIN_EXISTING_LIVESET",
+                "40 expect-ended h3 RELEASE_TOO_OLD",
                 "40 last-release h1 for 20",
                 "40 last-release h2 for 20",
                 "41 restart-agent h1 for 0.5",

@@ -1,7 +1,6 @@
 package dev.liveset.agent.step;
 
 import dev.liveset.HostSet;
-import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
@@ -15,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ReleaseCheck {
-    /** The code of a start or a takeover that is refused. Waiting can fix it, so a member keeps trying. */
-    public static final LivesetException.Code REFUSED = LivesetException.Code.CANNOT_JOIN_EXISTING_LIVESET;
-
     /** The first release that may run beside this one. */
     public static final String OLDEST = "0.7.0";
 

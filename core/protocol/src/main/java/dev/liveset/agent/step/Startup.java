@@ -76,7 +76,7 @@ final class Startup {
             }
             String refusal = parts.intake.releases().refusal(nowNanos);
             if (refusal != null) {
-                lifecycle.giveUp(ReleaseCheck.REFUSED, refusal);
+                lifecycle.giveUp(Code.RELEASE_TOO_OLD, refusal);
                 return true;
             }
         }

@@ -2,7 +2,6 @@ package dev.liveset.recovery.table;
 
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.VmState;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

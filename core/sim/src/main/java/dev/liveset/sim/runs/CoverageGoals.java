@@ -25,8 +25,9 @@ public final class CoverageGoals {
      */
     public static final int HOSTS_FOR_ALL = 5;
 
-    /** Only scenarios give a host an invalid configuration, or one with another policy. */
-    private static final Set<Code> NOT_DRAWN = EnumSet.of(Code.INVALID_CONFIG, Code.POOL_POLICY_MISMATCH);
+    /** Only scenarios give a host an invalid configuration, one with another policy, or an old release. */
+    private static final Set<Code> NOT_DRAWN =
+            EnumSet.of(Code.INVALID_CONFIG, Code.POOL_POLICY_MISMATCH, Code.RELEASE_TOO_OLD);
 
     /**
      * The reasons for self-fencing that random schedules must reach. A scenario covers the one that is missing: a

@@ -48,7 +48,7 @@ final class XhadFailure extends RuntimeException {
             case GENERATION_UUID_MISMATCH -> 10;
             case INVALID_POOL_STATE -> 11;
             case BOOTJOIN_TIMEOUT -> 12;
-            case CANNOT_JOIN_EXISTING_LIVESET -> 13;
+            case CANNOT_JOIN_EXISTING_LIVESET, RELEASE_TOO_OLD -> 13;
             case INVALID_LOCALHOST_STATE -> INVALID_HOST_STATE;
             case BOOT_BLOCKED_BY_EXCLUDED -> 18;
             case EXCLUDED_SET_WHILE_RUNNING -> 19;
