@@ -40,6 +40,18 @@ class PairMatrixTest {
         MATRIX.only("3/xenserver/pool/idle/*").run().check();
     }
 
+    @Test
+    void aJoiningHostIsNotReset() {
+        PairMatrix matrix = PairMatrix.of(TimingPresets.responsive());
+
+        // Its watchdog would fire before the statefile timeout.
+        matrix.withSeed(7504).play("2/xenserver/outside/resume:h2/remount/+0.3").check();
+        // The last packet of the lossy member still counts its previous incarnation.
+        matrix.withSeed(7507)
+                .play("3/xenserver/pool/host-on:h2/lossy-card:h1/-4.696")
+                .check();
+    }
+
     /** The new host is let in by chance, and is then the only other member. */
     @Test
     void aLossyCardDoesNotWinAgainstOneHealthyHostAfterAnother() {

@@ -184,7 +184,8 @@ public final class HostAgent {
 
     private void publish(long nowNanos) {
         output.advance(nowNanos, lifecycle.showsItself());
-        if (!parts.lease.feed(nowNanos, parts.publisher.saidRule2(), parts.effects)) {
+        if (!parts.lease.feed(nowNanos, parts.publisher.saidRule2(), parts.effects)
+                && !startup.givesUpUnfed(nowNanos)) {
             lifecycle.fence(
                     nowNanos, parts.verdicts.starved(nowNanos), arming.deadMan().evidence(nowNanos));
             return;

@@ -123,6 +123,19 @@ final class Startup {
         }
     }
 
+    /**
+     * Fails a start that can no longer feed its watchdog, and disarms that at once. Returns whether it did. With short
+     * timings, the watchdog would fire before the statefile timeout ends the start.
+     */
+    boolean givesUpUnfed(long nowNanos) {
+        boolean mayDisarm = joins() && parts.arming.armed();
+        if (mayDisarm) {
+            lifecycle.giveUp(Code.CANNOT_ACCESS_STATEFILE, "");
+            parts.arming.disarm(parts.effects);
+        }
+        return mayDisarm;
+    }
+
     private void giveUpWhenUnableToJoin(long nowNanos) {
         Code failure = quorum.failure();
         boolean cannotMeet = failure == Code.BOOTJOIN_TIMEOUT || failure == Code.CANNOT_JOIN_EXISTING_LIVESET;

@@ -17,12 +17,14 @@ final class JoinHandler {
     private final LivesetState state;
     private final Sightings seen;
     private final long[] strangerSinceNanos = new long[HostSet.MAX_HOSTS];
+    private final long[] ackedNanos = new long[HostSet.MAX_HOSTS];
     private long strangers;
 
     JoinHandler(LivesetState state) {
         this.state = state;
         this.seen = state.seen;
         Arrays.fill(strangerSinceNanos, Sightings.NEVER);
+        Arrays.fill(ackedNanos, Sightings.NEVER);
     }
 
     /**
@@ -107,6 +109,7 @@ final class JoinHandler {
                 state.proposed = HostSet.with(state.proposed, host);
                 state.acked = HostSet.with(state.acked, host);
                 state.mayHaveEntered = HostSet.with(state.mayHaveEntered, host);
+                ackedNanos[host] = nowNanos;
                 state.bursts++;
             }
             case JOIN_WITHDRAWN -> {
@@ -207,11 +210,22 @@ final class JoinHandler {
             boolean hasRestarted = !member && seen.incarnation(host) > seen.livesetIncarnation(host);
             // An agent that has resumed knows nothing about a member that it has not heard yet.
             boolean isUnheard = !member && seen.heardProposed[host] == HostSet.EMPTY;
-            if (hasRestarted || isUnheard || member && !HostSet.contains(seen.heardProposed[host], joiner)) {
+            if (hasRestarted || isUnheard || member && !hasAcked(host, joiner)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /**
+     * A member counts the joiner only after this host has accepted it. An earlier packet that counts it is therefore
+     * about its previous incarnation.
+     */
+    private boolean hasAcked(int member, int joiner) {
+        boolean isOutdated = state.pool.mode() == PoolConfig.Mode.STRICT
+                && HostSet.contains(seen.heardCurrent[member], joiner)
+                && seen.heardNanos[member] < ackedNanos[joiner];
+        return HostSet.contains(seen.heardProposed[member], joiner) && !isOutdated;
     }
 
     /** Decides about a host that is heard and considers itself a member. A stranger is refused only once. */
