@@ -112,7 +112,7 @@ public final class UpdateCalls {
     }
 
     private boolean hasOneHost() {
-        return pool instanceof Member || UpdateNotes.of(pool.operations()).hasOneHost();
+        return pool instanceof Member || UpdateNotes.of(pool.operations()).isClientOfOneHost();
     }
 
     private boolean isOwnAndOut(PoolView view) {

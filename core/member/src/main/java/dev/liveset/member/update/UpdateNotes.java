@@ -12,8 +12,10 @@ public interface UpdateNotes {
         return (UpdateNotes) operations;
     }
 
-    /** Whether only one host can take the commands. */
-    boolean hasOneHost();
+    /** Whether these are the commands of a client that knows only one host. */
+    default boolean isClientOfOneHost() {
+        return false;
+    }
 
     /** Stores the note of an update, with the time of the host that takes it. */
     CompletableFuture<CommandResult> noteUpdate(UpdateNote note);
