@@ -1,5 +1,6 @@
 package dev.liveset.daemon.setup;
 
+import dev.liveset.LivesetException;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.member.Invitation;
 import java.io.ByteArrayInputStream;
@@ -74,7 +75,7 @@ record JoinToken(Settings shared, Invitation invitation) {
                     shared.set(fields.get(at), fields.get(at + 1));
                 }
                 return new JoinToken(shared, Invitation.parse(fields.get(0)));
-            } catch (IOException | IllegalArgumentException e) {
+            } catch (IOException | IllegalArgumentException | LivesetException e) {
                 // Reported below.
             }
         }
