@@ -167,6 +167,12 @@ class DocumentedCodeTest {
                     public CharSequence getCharContent(boolean ignoreErrors) {
                         return program;
                     }
+
+                    /** Any block may be a public class. */
+                    @Override
+                    public boolean isNameCompatible(String name, Kind kind) {
+                        return !name.endsWith("-info");
+                    }
                 };
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter complaints = new StringWriter();
