@@ -12,6 +12,13 @@ final class LastListing {
         ABSENT
     }
 
+    private enum Presence {
+        /** No listing has been taken since this run began. */
+        UNKNOWN,
+        HERE,
+        GONE
+    }
+
     private Verdict verdict = Verdict.PENDING;
 
     /** Only a listing with a higher number says anything about the VM. */
@@ -20,7 +27,7 @@ final class LastListing {
     /** Only a listing with a higher number shows whether the VM has arrived after all; 0 until that is checked. */
     private long arrivalFloor;
 
-    private boolean isHere;
+    private Presence presence = Presence.UNKNOWN;
     private VmState state = VmState.RUNNING;
     private long memoryMib;
     private VmSight.DiskError diskError = VmSight.DiskError.NONE;
@@ -41,7 +48,7 @@ final class LastListing {
 
     /** @param sight null if the hypervisor gives no details */
     void onListed(VmSight sight) {
-        isHere = true;
+        presence = Presence.HERE;
         state = sight == null ? VmState.RUNNING : sight.state();
         memoryMib = sight == null ? 0 : Math.max(0, sight.memoryMib());
         diskError = sight == null || state == VmState.CRASHED && !sight.diskHangs()
@@ -50,18 +57,19 @@ final class LastListing {
     }
 
     void onFoundArriving() {
-        isHere = true;
+        presence = Presence.HERE;
         state = VmState.ARRIVING;
     }
 
     void onAbsent() {
-        isHere = false;
+        presence = Presence.GONE;
         memoryMib = 0;
         diskError = VmSight.DiskError.NONE;
     }
 
     /** The state of the last run says nothing about a new one. */
     void onNewRun() {
+        presence = isGone() ? Presence.UNKNOWN : presence;
         state = VmState.RUNNING;
     }
 
@@ -78,7 +86,11 @@ final class LastListing {
     }
 
     boolean isHere() {
-        return isHere;
+        return presence == Presence.HERE;
+    }
+
+    boolean isGone() {
+        return presence == Presence.GONE;
     }
 
     boolean isArriving() {
@@ -86,7 +98,7 @@ final class LastListing {
     }
 
     boolean shows(VmState wanted) {
-        return isHere && state == wanted;
+        return isHere() && state == wanted;
     }
 
     /** Returns the VM's state in the last listing that showed it on this host. */
