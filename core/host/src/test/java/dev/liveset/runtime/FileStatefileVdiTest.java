@@ -66,7 +66,7 @@ class FileStatefileVdiTest {
             other.read(72 * 4096, single);
             assertEquals(whole.slice(72 * 4096, 4096), single.flip());
             EOFException end = assertThrows(EOFException.class, () -> other.read(72 * 4096, ByteBuffer.allocate(8192)));
-            assertTrue(end.getMessage().contains("ends at byte " + 73 * 4096), end::getMessage);
+            assertTrue(end.getMessage().contains("has no byte " + 73 * 4096), end::getMessage);
 
             ByteBuffer old = ByteBuffer.allocate(4096);
             cached.read(4096, old);
