@@ -52,6 +52,14 @@ class PairMatrixTest {
                 .check();
     }
 
+    @Test
+    void aHostStaysUntilSlowStorageHasRecordedTheEndOfItsMaintenance() {
+        PairMatrix.of(TimingPresets.responsive())
+                .withSeed(8141)
+                .play("3/xenserver/outside/host-on:h2/slow-storage/+1.19")
+                .check();
+    }
+
     /** The new host is let in by chance, and is then the only other member. */
     @Test
     void aLossyCardDoesNotWinAgainstOneHealthyHostAfterAnother() {

@@ -104,7 +104,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
                 && view.online
                 && view.statefileUsable
                 && ledNanos != RecoveryView.NEVER
-                && view.nowNanos - ledNanos >= GRACE_NANOS;
+                && view.nowNanos - ledNanos >= GRACE_NANOS + view.slowCommandNanos();
         isEmpty &= isDraining;
         if (isDraining && !isAsking && view.nowNanos - askedNanos >= ASK_NANOS) {
             isAsking = true;

@@ -13,6 +13,8 @@ public final class RecoveryView {
     /** The timestamp of an event that has never happened. */
     public static final long NEVER = Long.MIN_VALUE / 4;
 
+    private static final int IOS_OF_A_COMMAND = 30;
+
     /** The current time on this host's monotonic clock, in nanoseconds. */
     public long nowNanos;
     /** The index of this host. */
@@ -160,5 +162,10 @@ public final class RecoveryView {
     /** Returns whether this host holds the master lock, which makes it the master. */
     public boolean holdsLock() {
         return lockHolder == self;
+    }
+
+    /** Returns how much longer slow storage may take to store a command, and to show the new table to this host. */
+    public long slowCommandNanos() {
+        return IOS_OF_A_COMMAND * slowIoNanos;
     }
 }
