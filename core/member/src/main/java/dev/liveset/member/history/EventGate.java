@@ -3,6 +3,7 @@ package dev.liveset.member.history;
 import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.internal.Phase;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
@@ -27,21 +28,26 @@ import java.util.List;
  * <p>Thread-safe, without a clock or I/O.
  */
 final class EventGate {
-    /** A fault can keep either from happening, and the events behind report that fault. */
+    /** No state tells a stuck journal or hypervisor on another host from a slow one, and the alert for it is behind. */
     static final long LONGEST_WAIT_NANOS = 30_000_000_000L;
 
     private enum Wait {
         NONE,
+        FOR_COPY,
         FOR_POOL,
         FOR_MANIFESTS
     }
 
-    /** The log ended at this position within a second of this time. Positions follow the wall clock, which may be set. */
+    /** The log ended at this position within a second of this {@link #countedNanos}. Positions follow the wall clock. */
     private record Arrival(long position, long nanos) {}
 
     /** Those that are not overdue, oldest first. */
     private final Deque<Arrival> arrivals = new ArrayDeque<>();
 
+    /** The time without that in which a view waited for the fault handler. That always ends, and may decide a migration. */
+    private long countedNanos;
+
+    private long lastNanos;
     private volatile long position;
     private volatile Wait wait = Wait.NONE;
 
@@ -62,8 +68,14 @@ final class EventGate {
      */
     synchronized boolean advance(JournalLog log, PoolPicture picture, long copiedStamp, long nowNanos) {
         long before = position;
-        noteArrival(log.position(), nowNanos);
-        while (nowNanos - arrivals.element().nanos >= LONGEST_WAIT_NANOS) {
+        boolean awaitsVerdict = picture != null && picture.status().phase() != Phase.STARTED && wait != Wait.FOR_COPY;
+        countedNanos += awaitsVerdict ? 0 : nowNanos - lastNanos;
+        lastNanos = nowNanos;
+        boolean isRecent = !arrivals.isEmpty() && countedNanos - arrivals.getLast().nanos < 1_000_000_000L;
+        arrivals.add(new Arrival(log.position(), isRecent ? arrivals.removeLast().nanos : countedNanos));
+        // The fault handler begins one timeout after a host's death.
+        long noticedNanos = picture == null ? 0 : 2 * picture.pool().timings().heartbeatTimeoutNanos();
+        while (countedNanos - arrivals.element().nanos >= Math.max(LONGEST_WAIT_NANOS, noticedNanos)) {
             position = Math.max(position, arrivals.remove().position);
         }
         wait = Wait.NONE;
@@ -75,11 +87,6 @@ final class EventGate {
             position = next.position();
         }
         return position != before;
-    }
-
-    private void noteArrival(long end, long nowNanos) {
-        boolean isRecent = !arrivals.isEmpty() && nowNanos - arrivals.getLast().nanos < 1_000_000_000L;
-        arrivals.add(new Arrival(end, isRecent ? arrivals.removeLast().nanos : nowNanos));
     }
 
     /** Returns those of the events after a reader's position that have passed. */
@@ -106,7 +113,7 @@ final class EventGate {
                         picture.status().liveset() & reachable, picture.status().host())
                 == HostSet.EMPTY;
         if (entry.author() == picture.status().host() && entry.stamp() > copiedStamp && !isAlone) {
-            return Wait.FOR_POOL;
+            return Wait.FOR_COPY;
         }
         // Without the statefile, the view says that it is stale.
         return picture.status().statefileAccess() ? waitForView(latest, picture) : Wait.NONE;
