@@ -78,7 +78,7 @@ class OwnRunsTest {
                 log,
                 manifests,
                 nowNanos,
-                () -> true,
+                author -> true,
                 entries -> entries.forEach(entry -> {
                     log.record(0, entry, 0);
                     recorded.add(entry.get(Field.MESSAGE));

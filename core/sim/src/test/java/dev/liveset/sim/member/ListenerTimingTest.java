@@ -1,6 +1,8 @@
 package dev.liveset.sim.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.member.Journal;
@@ -27,6 +29,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -272,6 +275,56 @@ class ListenerTimingTest extends ShippedPool {
         pass(90);
 
         assertEquals(Collections.nCopies(6, idInHistory(JournalEvent.Type.VM_MIGRATED)), ids);
+    }
+
+    /** The source reports the migration, but fails before its manifest has it. Only its removal then ends the migration. */
+    @Test
+    void shouldShowAMigrationWhoseSourceFailsOnSlowStorage() {
+        migrateOnSlowStorageUntil("cut-network h2");
+        look((event, view) -> view.vm(vms.get("db")).orElseThrow().state(), List.of(JournalEvent.Type.VM_MIGRATED));
+        pass(70);
+
+        assertEquals(Set.of("VM_MIGRATED RUNNING"), seen.keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cut-all-links", "power-off h3"})
+    void shouldHoldNoEventForGoodBehindAMigration(String fault) {
+        migrateOnSlowStorageUntil("cut-network h2");
+        pass(8);
+        pool.play(fault);
+        Journal journal = pool.member("h1").journal();
+        List<JournalEvent> recorded = journal.history();
+        assertFalse(journal.after(0).containsAll(recorded));
+
+        pool.runUntil(() -> journal.after(0).containsAll(recorded));
+    }
+
+    private void migrateOnSlowStorageUntil(String fault) {
+        begin(4).allowExtraResets().start().slowBoots(Duration.ofMinutes(5));
+        start("db", 4, "h2");
+        pass(3);
+        pool.play("storage-latency 600 all");
+        pool.await(
+                pool.member("h3").operations().migrate(vms.get("db"), id("h3")).written());
+        pool.run(Duration.ofMillis(9_200)).play(fault);
+    }
+
+    /** The source's entry never comes, so the destination must keep its own report for longer than the master is silent. */
+    @ParameterizedTest
+    @ValueSource(strings = {"h1", "h2"})
+    void shouldNotReportAVmLostThatHadLeftItsHostWhenTheMasterDied(String source) {
+        begin(5);
+        start("db", 4, source);
+        pass(5);
+        UUID db = vms.get("db");
+        done(operations().migrate(db, id("h3")).written());
+        pool.runUntil(() -> pool.host("h3").runningVms().contains(db));
+        Stream.of("h1", source).distinct().forEach(host -> pool.play("power-off " + host));
+        pass(90);
+
+        assertEquals("", idInHistory(JournalEvent.Type.VM_LOST));
+        assertNotEquals("", idInHistory(JournalEvent.Type.VM_MIGRATED));
     }
 
     @Test
