@@ -12,6 +12,7 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolCommand;
+import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.VmSetting;
 import java.io.IOException;
@@ -61,7 +62,21 @@ final class LargePool {
         long usedMib = vms.stream().mapToLong(VmRecord::memoryMib).sum();
         long hostMib = Math.max(64 << 10, usedMib * 3 / 2 / hosts);
         PoolKeys keys = words.contains("key") ? PoolKeys.of(new byte[32]) : PoolKeys.none();
-        pool = new VirtualPool(hosts, vmCount, keys, new PoolTable(Permit.epoch(1, 0), 1, true, 1, List.of(), first));
+        pool = new VirtualPool(
+                hosts,
+                vmCount,
+                keys,
+                new PoolTable(
+                        Permit.epoch(1, 0),
+                        1,
+                        true,
+                        1,
+                        List.of(),
+                        first,
+                        false,
+                        PoolIntent.NONE,
+                        Attributes.NONE,
+                        List.of()));
         for (int host = 0; host < hosts; host++) {
             pool.hosts.add(new MeasuredHost(pool, host, hostMib));
         }

@@ -1,6 +1,7 @@
 package dev.liveset.codec;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Answer;
@@ -8,14 +9,15 @@ import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.ConfirmedDead;
 import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Region contents with something in every field. */
 @SuppressWarnings("EnumOrdinal")
-public // Only to have every constant in turn.
-final class Samples {
+// Only to have every constant in turn.
+public final class Samples {
     private Samples() {}
 
     public static Manifest manifest(int host, long incarnation, long sequence, int claims) {
@@ -63,8 +65,32 @@ final class Samples {
                     i % 2 == 1,
                     i % 3 != 0,
                     i % 2 == 0 ? new Permit(epoch, i, 1, 5) : null,
-                    i % 4 == 3 ? new Permit(epoch, i + 100L, 2, 6) : null));
+                    i % 4 == 3 ? new Permit(epoch, i + 100L, 2, 6) : null,
+                    false,
+                    VmRecord.Hold.NONE,
+                    Attributes.NONE));
         }
-        return new PoolTable(epoch, sequence, true, 1, List.of(new ConfirmedDead(2, 6)), list);
+        return plainTable(epoch, sequence, true, 1, List.of(new ConfirmedDead(2, 6)), list);
+    }
+
+    /** A table in which no operator has switched anything off, or set an attribute of a host or the pool. */
+    public static PoolTable plainTable(
+            long epoch,
+            long sequence,
+            boolean haEnabled,
+            int hostFailuresToTolerate,
+            List<ConfirmedDead> confirmedDead,
+            List<VmRecord> vms) {
+        return new PoolTable(
+                epoch,
+                sequence,
+                haEnabled,
+                hostFailuresToTolerate,
+                confirmedDead,
+                vms,
+                false,
+                PoolIntent.NONE,
+                Attributes.NONE,
+                List.of());
     }
 }

@@ -11,6 +11,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.step.Command;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -138,6 +139,20 @@ abstract class OneRealHost {
 
     static VmRecord minion() {
         return new VmRecord(
-                MINION, "Minion 1", 64, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, false, null, null);
+                MINION,
+                "Minion 1",
+                64,
+                VmRecord.Protection.RESTART,
+                0,
+                0,
+                -1L,
+                0,
+                false,
+                false,
+                null,
+                null,
+                false,
+                VmRecord.Hold.NONE,
+                Attributes.NONE);
     }
 }

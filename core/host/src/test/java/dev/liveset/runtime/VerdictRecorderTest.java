@@ -11,6 +11,7 @@ import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.agent.step.PoolStatus;
+import dev.liveset.codec.Samples;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
@@ -65,7 +66,7 @@ class VerdictRecorderTest {
     }
 
     private static PoolEvent masterAloneWith(List<VmRecord> vms) {
-        PoolTable table = new PoolTable(64, 1, true, 0, List.of(), vms);
+        PoolTable table = Samples.plainTable(64, 1, true, 0, List.of(), vms);
         return new PoolEvent.StatusChanged(new PoolStatus(
                 0,
                 Phase.STARTED,

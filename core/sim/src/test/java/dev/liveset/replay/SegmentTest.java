@@ -20,6 +20,7 @@ import dev.liveset.recovery.table.CallOutcome;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
+import dev.liveset.recovery.table.Stored;
 import dev.liveset.sim.replay.SegmentReader;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
@@ -116,7 +117,7 @@ class SegmentTest {
         List<VmRecord> vms = IntStream.range(0, 600)
                 .mapToObj(vm -> VmRecord.agile(new VmId(1, vm), "vm" + vm, 512, VmRecord.Protection.RESTART))
                 .toList();
-        PoolTable table = new PoolTable(64, 1, true, 1, List.of(), vms);
+        PoolTable table = Stored.table(64, 1, true, 1, List.of(), vms);
         Event read = new Event.RegionRead(0, RegionKind.MASTER, 1, RegionStatus.VALID, table);
         List<Event> events = List.of(read, Event.Tick.INSTANCE, read, read);
         segment.begin(null);

@@ -252,7 +252,8 @@ public enum PlantedBug {
                     + " Math.max(last.incarnation(), trailerIncarnation[host]),"
                     + " Math.max(last.sequence(), trailerSequence[host]), last.bootIdHigh(), last.bootIdLow(),"
                     + " last.armed(), last.watchdogTimeoutMillis(), last.promisedEpoch(), last.memoryMib(),"
-                    + " java.util.List.of(), java.util.List.of());")),
+                    + " java.util.List.of(), java.util.List.of(), 0, false, false, java.util.List.of(), 0, false,"
+                    + " false, Manifest.Fitness.FIT);")),
     /**
      * The pool restarts the VMs of a lost host even though that host's watchdog was not armed. It should wait until an
      * operator confirms that the host is off.

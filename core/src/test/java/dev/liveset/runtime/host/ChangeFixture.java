@@ -148,7 +148,8 @@ final class ChangeFixture implements AutoCloseable {
             HostPorts ports = given.spec().ports();
             HostDisks opened = new HostDisks(ports, new InlineMachine(), false);
             store = new StatefileStore(new PoolCodec(config, index), 7, opened.statefile());
-            ChangeContext context = new ChangeContext(() -> nowNanos / 1_000_000, BoundedLog.unread(), resumeNotes);
+            ChangeContext context = new ChangeContext(
+                    () -> nowNanos / 1_000_000, BoundedLog.unread((text, trouble) -> {}), resumeNotes);
             agent = new ChangePart(config, index, former, ports.clock(), this::carryOut);
             messages = new DiskMessages(config, index, KEYS, this);
             changes = new ChangeRunner(

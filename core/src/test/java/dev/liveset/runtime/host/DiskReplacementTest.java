@@ -24,6 +24,7 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
+import dev.liveset.recovery.table.Stored;
 import dev.liveset.runtime.state.NewDiskFile;
 import dev.liveset.runtime.state.SavedRegions;
 import dev.liveset.sim.SimPools;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three of four hosts run, and lose their statefile. The fourth one has left cleanly unless a test says otherwise. */
 class DiskReplacementTest {
-    private static final PoolTable TABLE = new PoolTable(
+    private static final PoolTable TABLE = Stored.table(
             65, 9, true, 1, List.of(), List.of(VmRecord.agile(new VmId(0, 1), "web", 64, VmRecord.Protection.RESTART)));
 
     private final PoolConfig pool = SimPools.fast(4);
@@ -69,7 +70,7 @@ class DiskReplacementTest {
     }
 
     private static Manifest manifest(int host) {
-        return new Manifest(host, 7, 3, 1, 2, true, 4000, 0, 512, List.of(), List.of());
+        return Stored.manifest(host, 7, 3, 1, 2, true, 4000, 0, 512, List.of(), List.of());
     }
 
     private CompletableFuture<CommandResult> loseAndAsk() {

@@ -82,7 +82,7 @@ class QuarantineTest {
             VerdictStore verdictStore = new VerdictStore(
                     files,
                     SLOTS,
-                    BoundedLog.unread(),
+                    BoundedLog.unread((text, trouble) -> {}),
                     () -> BEGAN,
                     DaemonThreads.pool("book", 1, VerdictStore.MAX_WAITING));
             VerdictRecorder news = new VerdictRecorder(SimPools.fast(3), 1, verdictStore);

@@ -25,6 +25,7 @@ import dev.liveset.recovery.settings.ExportLines;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.VmSetting;
 import dev.liveset.runtime.ToldVerdict;
@@ -56,7 +57,7 @@ final class FakePool implements PageSource {
         List<VmRecord> records = IntStream.range(0, vms)
                 .mapToObj(number -> vm(number, "vm" + (number + 1), number % hosts))
                 .toList();
-        table = new PoolTable(64, 1, true, 1, List.of(), records);
+        table = new PoolTable(64, 1, true, 1, List.of(), records, false, PoolIntent.NONE, Attributes.NONE, List.of());
     }
 
     static VmRecord vm(int number, String name, int host) {
@@ -104,7 +105,17 @@ final class FakePool implements PageSource {
     }
 
     private void write(boolean ha, int target, List<VmRecord> records) {
-        table = new PoolTable(table.epoch(), table.sequence() + 1, ha, target, List.of(), records);
+        table = new PoolTable(
+                table.epoch(),
+                table.sequence() + 1,
+                ha,
+                target,
+                List.of(),
+                records,
+                false,
+                PoolIntent.NONE,
+                Attributes.NONE,
+                List.of());
     }
 
     private PoolView view() {
@@ -150,8 +161,26 @@ final class FakePool implements PageSource {
                 }
             }
             boolean isArmed = armed || host > 0;
-            manifests.add(
-                    new Manifest(host, 1, 1, 0, host, isArmed, isArmed ? 4000 : 0, 0, memoryMib, claims, List.of()));
+            manifests.add(new Manifest(
+                    host,
+                    1,
+                    1,
+                    0,
+                    host,
+                    isArmed,
+                    isArmed ? 4000 : 0,
+                    0,
+                    memoryMib,
+                    claims,
+                    List.of(),
+                    0,
+                    false,
+                    false,
+                    List.of(),
+                    0,
+                    false,
+                    false,
+                    Manifest.Fitness.FIT));
         }
         return manifests;
     }

@@ -10,7 +10,9 @@ import dev.liveset.agent.step.PoolStatusBuilder;
 import dev.liveset.internal.Phase;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.member.PoolView;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -101,7 +103,7 @@ class PageAlertsTest {
         List<VmRecord> waiting = IntStream.range(0, 7)
                 .mapToObj(number -> FakePool.vm(number, "db" + number, 0).withAssignment(null))
                 .toList();
-        table = new PoolTable(64, 2, true, 1, List.of(), waiting);
+        table = new PoolTable(64, 2, true, 1, List.of(), waiting, false, PoolIntent.NONE, Attributes.NONE, List.of());
         List<String> alerts = alerts();
         assertEquals(4, alerts.size(), alerts::toString);
         assertTrue(alerts.get(0).startsWith("VM db0 is down: no host has room"), alerts::toString);

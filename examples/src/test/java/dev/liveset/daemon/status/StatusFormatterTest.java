@@ -67,8 +67,26 @@ class StatusFormatterTest {
     }
 
     private void host(int host, boolean armed, Claim... claims) {
-        manifests[host] =
-                new Manifest(host, 5, 1, 0, host, armed, armed ? 4000 : 0, 0, 1024, Arrays.asList(claims), List.of());
+        manifests[host] = new Manifest(
+                host,
+                5,
+                1,
+                0,
+                host,
+                armed,
+                armed ? 4000 : 0,
+                0,
+                1024,
+                Arrays.asList(claims),
+                List.of(),
+                0,
+                false,
+                false,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
     }
 
     private static Permit permit(int host) {
@@ -174,7 +192,15 @@ class StatusFormatterTest {
                 0,
                 1024,
                 List.of(),
-                List.of(new Answer(MAIL, permit(1), Answer.Kind.FAILED, "no such disk")));
+                List.of(new Answer(MAIL, permit(1), Answer.Kind.FAILED, "no such disk")),
+                0,
+                false,
+                false,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
         assertEquals(
                 "VM mail is down: it failed to start on h2: no such disk.",
                 why(MAIL).message());
@@ -191,7 +217,26 @@ class StatusFormatterTest {
                 .withDesired(true)
                 .withAssignment(permit(1)));
         Answer ended = new Answer(WEB, permit(1), Answer.Kind.STOPPED, "");
-        manifests[1] = new Manifest(1, 5, 1, 0, 1, true, 4000, 0, 1024, List.of(), List.of(ended));
+        manifests[1] = new Manifest(
+                1,
+                5,
+                1,
+                0,
+                1,
+                true,
+                4000,
+                0,
+                1024,
+                List.of(),
+                List.of(ended),
+                0,
+                false,
+                false,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
         assertEquals("Start it: liveset vm start web", toDo(WEB));
     }
 
@@ -224,7 +269,22 @@ class StatusFormatterTest {
 
     @Test
     void shouldNameAProtectedVmThatTheGuaranteeDoesNotCover() {
-        vms.add(new VmRecord(DB, "db", 64, VmRecord.Protection.RESTART, 0, 0, 0b001, 0, false, true, permit(0), null));
+        vms.add(new VmRecord(
+                DB,
+                "db",
+                64,
+                VmRecord.Protection.RESTART,
+                0,
+                0,
+                0b001,
+                0,
+                false,
+                true,
+                permit(0),
+                null,
+                false,
+                VmRecord.Hold.NONE,
+                Attributes.NONE));
         host(0, true, runs(DB, 0));
         assertTrue(text().contains("does not cover db."), text());
         StatusFormatter answers = new StatusFormatter(view());
@@ -237,7 +297,21 @@ class StatusFormatterTest {
         for (int host = 0; host < 3; host++) {
             VmId id = new VmId(0, host + 1);
             vms.add(new VmRecord(
-                    id, "db" + host, 64, VmRecord.Protection.RESTART, 0, 0, -1, 1, true, true, permit(host), null));
+                    id,
+                    "db" + host,
+                    64,
+                    VmRecord.Protection.RESTART,
+                    0,
+                    0,
+                    -1,
+                    1,
+                    true,
+                    true,
+                    permit(host),
+                    null,
+                    false,
+                    VmRecord.Hold.NONE,
+                    Attributes.NONE));
             host(host, true, runs(id, host));
         }
         target = 1;

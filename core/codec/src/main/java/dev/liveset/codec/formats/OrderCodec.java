@@ -293,7 +293,22 @@ public final class OrderCodec implements AutoCloseable {
     /** Returns the record of no VM that carries the attributes of a host or of the pool. */
     private static VmRecord carrier(long host, Attributes changes) {
         VmId none = new VmId(0, 0);
-        return new VmRecord(none, "", 1, VmRecord.Protection.UNPROTECTED, 0, 0, host, 0, false, false, null, null)
+        return new VmRecord(
+                        none,
+                        "",
+                        1,
+                        VmRecord.Protection.UNPROTECTED,
+                        0,
+                        0,
+                        host,
+                        0,
+                        false,
+                        false,
+                        null,
+                        null,
+                        false,
+                        VmRecord.Hold.NONE,
+                        Attributes.NONE)
                 .withAttributes(changes);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.Samples;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.packet.CommandLayout;
@@ -60,7 +61,7 @@ class AttributeCodecTest {
     void shouldUseOnlyBytesThatOlderReleasesIgnore() {
         byte[] with = TableFile.encode(codec, 3, table(9));
         assertEquals(table(9), TableFile.decode(codec, 3, with));
-        byte[] without = TableFile.encode(codec, 3, new PoolTable(64, 9, true, 1, List.of(), List.of(WEB)));
+        byte[] without = TableFile.encode(codec, 3, Samples.plainTable(64, 9, true, 1, List.of(), List.of(WEB)));
         assertTrue(Arrays.equals(with, 0, SlotLayout.CRC, without, 0, SlotLayout.CRC));
         assertTrue(Arrays.equals(with, SlotLayout.FLAGS + 1, BLOCK, without, SlotLayout.FLAGS + 1, BLOCK));
         assertEquals(4, with[SlotLayout.FLAGS]);

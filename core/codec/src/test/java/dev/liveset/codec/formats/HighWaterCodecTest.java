@@ -8,6 +8,7 @@ import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
+import dev.liveset.codec.Samples;
 import dev.liveset.quorum.membership.QuorumPools;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
@@ -60,7 +61,7 @@ class HighWaterCodecTest {
                 true,
                 false,
                 Manifest.Fitness.FIT));
-        mark.note(new PoolTable(
+        mark.note(Samples.plainTable(
                 64, 8, true, 1, List.of(), List.of(VmRecord.agile(VM, "db", 512, VmRecord.Protection.RESTART))));
         return mark;
     }
@@ -79,7 +80,7 @@ class HighWaterCodecTest {
     void shouldTakeAVmForGoneWhoseHostIsNoLongerConfigured() throws IOException {
         HighWaterMark mark = mark();
         VmRecord onThird = mark.table().find(VM).withDesired(true).withAssignment(new Permit(64, 1, 2, 7));
-        mark.note(new PoolTable(64, 9, true, 1, List.of(), List.of(onThird)));
+        mark.note(Samples.plainTable(64, 9, true, 1, List.of(), List.of(onThird)));
         PoolConfig two = QuorumPools.pool(2, Timings.builder().build(), PoolConfig.Mode.STRICT);
         PoolTable read =
                 new HighWaterCodec(two, 1).decode(codec.encodeTable(mark)).table();
@@ -90,7 +91,7 @@ class HighWaterCodecTest {
     void shouldForgetAHostWhoseSlotWasReused() throws IOException {
         HighWaterMark mark = mark();
         VmRecord onThird = mark.table().find(VM).withDesired(true).withAssignment(new Permit(64, 1, 2, 7));
-        mark.note(new PoolTable(64, 9, true, 1, List.of(new ConfirmedDead(2, 7)), List.of(onThird)));
+        mark.note(Samples.plainTable(64, 9, true, 1, List.of(new ConfirmedDead(2, 7)), List.of(onThird)));
         PoolConfig pool = QuorumPools.pool(3, Timings.builder().build(), PoolConfig.Mode.STRICT);
         PoolConfig reused =
                 pool.withoutHost(pool.idOf(2)).withHost(new HostConfig(new HostId("7".repeat(32)), "new", List.of()));

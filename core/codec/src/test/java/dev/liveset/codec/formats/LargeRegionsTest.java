@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
+import dev.liveset.codec.Samples;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.region.SlotLayout;
@@ -44,11 +45,30 @@ class LargeRegionsTest {
     }
 
     private static PoolTable table(long sequence, List<VmRecord> vms) {
-        return new PoolTable(65, sequence, true, 1, List.of(), vms);
+        return Samples.plainTable(65, sequence, true, 1, List.of(), vms);
     }
 
     private static Manifest manifest(long sequence, int answers, String words) {
-        return new Manifest(1, 5, sequence, 0, 1, true, 9, 65, 4096, List.of(), List.of())
+        return new Manifest(
+                        1,
+                        5,
+                        sequence,
+                        0,
+                        1,
+                        true,
+                        9,
+                        65,
+                        4096,
+                        List.of(),
+                        List.of(),
+                        0,
+                        false,
+                        false,
+                        List.of(),
+                        0,
+                        false,
+                        false,
+                        Manifest.Fitness.FIT)
                 .withAnswers(IntStream.range(0, answers)
                         .mapToObj(
                                 vm -> new Answer(new VmId(1, vm), new Permit(65, vm, 1, 5), Answer.Kind.FAILED, words))

@@ -58,7 +58,26 @@ class SlotOwnersTest {
             HostSection section = new HostSection();
             section.incarnation = 5;
             store.writeSection(section);
-            store.writeManifest(new Manifest(host, 5, 1, 0, 0, false, 0, 0, 0, List.of(), List.of()));
+            store.writeManifest(new Manifest(
+                    host,
+                    5,
+                    1,
+                    0,
+                    0,
+                    false,
+                    0,
+                    0,
+                    0,
+                    List.of(),
+                    List.of(),
+                    0,
+                    false,
+                    false,
+                    List.of(),
+                    0,
+                    false,
+                    false,
+                    Manifest.Fitness.FIT));
         }
     }
 

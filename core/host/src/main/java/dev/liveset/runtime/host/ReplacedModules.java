@@ -3,7 +3,6 @@ package dev.liveset.runtime.host;
 import dev.liveset.agent.step.Command;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.SearchingPlanner;
-import dev.liveset.failover.search.WorstFitPlanner;
 import dev.liveset.fencing.FencingPolicy;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.calls.AdvisorCalls;
@@ -40,7 +39,7 @@ final class ReplacedModules {
         this.requests = requests;
         failures = warnings.andThen(machine::moduleFailed);
         FailoverPlanner given = spec.planner();
-        planner = given instanceof SearchingPlanner || given instanceof WorstFitPlanner
+        planner = given instanceof SearchingPlanner
                 ? given
                 : new GuardedPlanner(given, calls("planner", "The planner"), calls("guarantee", "The planner"));
         FencingPolicy ofPool = FencingPolicy.of(spec.pool().policy());

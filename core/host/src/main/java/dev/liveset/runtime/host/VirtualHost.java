@@ -1,6 +1,5 @@
 package dev.liveset.runtime.host;
 
-import dev.liveset.PoolConfig;
 import dev.liveset.agent.step.AgentConfig;
 import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.Effect;
@@ -211,11 +210,6 @@ public final class VirtualHost {
     /** Like {@link HostRequests#submit(Command, Duration)}: a pool command is forwarded to the master in datagrams. */
     public CompletableFuture<CommandResult> submit(Command command, Duration patience) {
         return parts.requests().submit(command, patience);
-    }
-
-    /** Like {@link HostRequests#change}. */
-    public CompletableFuture<CommandResult> change(PoolConfig next, long patienceNanos) {
-        return parts.requests().change(next, Duration.ofNanos(patienceNanos));
     }
 
     private record LaneAccess(RegionLanes.Access lane) implements StatefileAccess {

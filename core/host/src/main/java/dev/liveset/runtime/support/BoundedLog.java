@@ -60,11 +60,6 @@ public final class BoundedLog implements AutoCloseable {
         thread = null;
     }
 
-    /** A log that discards every line. */
-    public static BoundedLog unread() {
-        return unread((text, trouble) -> {});
-    }
-
     /** A log that writes nothing, but passes each warning, and each error with its exception, to the caller. */
     public static BoundedLog unread(BiConsumer<String, Throwable> problems) {
         return new BoundedLog(problems);

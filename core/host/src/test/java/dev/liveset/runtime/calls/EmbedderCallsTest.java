@@ -393,7 +393,22 @@ class EmbedderCallsTest {
     }
 
     private static VmRecord vm(VmId id) {
-        return new VmRecord(id, "Minion", 256, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, true, PERMIT, null);
+        return new VmRecord(
+                id,
+                "Minion",
+                256,
+                VmRecord.Protection.RESTART,
+                0,
+                0,
+                -1L,
+                0,
+                false,
+                true,
+                PERMIT,
+                null,
+                false,
+                VmRecord.Hold.NONE,
+                Attributes.NONE);
     }
 
     private static CallDeadlines deadlines(VmDeadlines of) {

@@ -61,7 +61,7 @@ class ReadinessGateTest {
             body -> {}, // This test looks by itself.
             checks::add,
             clock::get,
-            BoundedLog.unread());
+            BoundedLog.unread((text, trouble) -> {}));
 
     private void start() {
         starts.start(DB, null, trouble -> ended.add(String.valueOf(trouble)));

@@ -48,7 +48,7 @@ class SchedulerCallsTest {
                 DEADLINE,
                 threads,
                 events::add,
-                BoundedLog.unread());
+                BoundedLog.unread((text, trouble) -> {}));
     }
 
     private Fates know(boolean isMaster, BootRecord... records) {

@@ -27,6 +27,7 @@ import dev.liveset.codec.formats.StatefileStore;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -505,7 +506,21 @@ class AgentDutyTest {
 
     private static VmRecord vm() {
         return new VmRecord(
-                new VmId(0, 1), "Minion", 1, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, true, null, null);
+                new VmId(0, 1),
+                "Minion",
+                1,
+                VmRecord.Protection.RESTART,
+                0,
+                0,
+                -1L,
+                0,
+                false,
+                true,
+                null,
+                null,
+                false,
+                VmRecord.Hold.NONE,
+                Attributes.NONE);
     }
 
     private static HostConfig host(String digit) {

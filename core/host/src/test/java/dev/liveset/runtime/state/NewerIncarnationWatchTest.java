@@ -27,7 +27,26 @@ class NewerIncarnationWatchTest {
     }
 
     private static Event manifest(int host, long incarnation) {
-        Manifest manifest = new Manifest(host, incarnation, 1, 0, 0, false, 0, 0, 0, List.of(), List.of());
+        Manifest manifest = new Manifest(
+                host,
+                incarnation,
+                1,
+                0,
+                0,
+                false,
+                0,
+                0,
+                0,
+                List.of(),
+                List.of(),
+                0,
+                false,
+                false,
+                List.of(),
+                0,
+                false,
+                false,
+                Manifest.Fitness.FIT);
         return new Event.RegionRead(host, RegionKind.MANIFEST, 0, RegionStatus.VALID, manifest);
     }
 

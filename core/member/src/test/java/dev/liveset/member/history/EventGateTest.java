@@ -15,7 +15,7 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
 import dev.liveset.member.view.PoolPicture;
 import dev.liveset.member.view.StoredEvent;
-import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.Stored;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -60,7 +60,7 @@ class EventGateTest {
         PoolPicture picture = new PoolPicture(
                 POOL,
                 PoolStatusBuilder.ofLiveset(liveset)
-                        .table(new PoolTable(64, table, true, 0, List.of(), List.of()))
+                        .table(Stored.table(64, table, true, 0, List.of(), List.of()))
                         .build(),
                 List.of());
         gate.advance(log, picture, copiedStamp, nanos);

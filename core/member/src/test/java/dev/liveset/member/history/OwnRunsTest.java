@@ -22,6 +22,7 @@ import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.ManifestBuilder;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RunNews;
+import dev.liveset.recovery.table.Stored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** The reports are those of h1. The boot of each host is its number. */
 class OwnRunsTest {
     private static final VmRecord WEB = VmRecord.agile(new VmId(0, 1), "web", 64, VmRecord.Protection.RESTART);
-    private static final PoolTable TABLE = new PoolTable(64, 1, true, 0, List.of(), List.of(WEB));
+    private static final PoolTable TABLE = Stored.table(64, 1, true, 0, List.of(), List.of(WEB));
 
     private static final PoolConfig POOL = new PoolConfig(
             "Test",
@@ -165,7 +166,7 @@ class OwnRunsTest {
     void shouldNotWaitForTheMasterWithTheRestartOfAVmThatIsBeingReleased() {
         masterRecords(JournalEvent.Type.VM_LOST, 1, 7);
         VmRecord released = WEB.withAttributes(Attributes.NONE.with(Attribute.UNMANAGED, true));
-        PoolTable table = new PoolTable(64, 2, true, 0, List.of(), List.of(released));
+        PoolTable table = Stored.table(64, 2, true, 0, List.of(), List.of(released));
         RunNews news = new RunNews(WEB.vm(), RunNews.Kind.STARTED, new Permit(64, 8, 0, 5), 1, table);
         runs.add(new OwnRuns.Report(news, POOL, 0, 0b11, 0, nowNanos));
 

@@ -31,6 +31,7 @@ import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.ManifestBuilder;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.Stored;
 import dev.liveset.runtime.ToldVerdict;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,7 +78,7 @@ class StateChangesTest {
 
     private boolean lookAfter(int seconds) {
         now += seconds * 1_000L;
-        PoolTable table = new PoolTable(64, now, true, 0, List.of(), List.copyOf(vms.values()));
+        PoolTable table = Stored.table(64, now, true, 0, List.of(), List.copyOf(vms.values()));
         PoolStatus status = PoolStatusBuilder.ofLiveset(liveset)
                 .master(1)
                 .weight(1)
@@ -213,7 +214,7 @@ class StateChangesTest {
     void shouldNotCallAVmDownThatIsOnlyClaimed() {
         run(WEB, 0);
         lookAfter(0);
-        claims.get(0).replaceAll(claim -> claim.withState(ClaimState.CLAIMED));
+        claims.get(0).replaceAll(claim -> Stored.inState(claim, ClaimState.CLAIMED));
 
         assertEquals(List.of(false, false), List.of(lookAfter(1), lookAfter(60)));
     }

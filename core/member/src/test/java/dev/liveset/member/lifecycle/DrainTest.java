@@ -16,6 +16,7 @@ import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.Stored;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class DrainTest {
     }
 
     private static Step afterSilence() {
-        PoolTable table = new PoolTable(
+        PoolTable table = Stored.table(
                 65,
                 1,
                 true,

@@ -10,6 +10,7 @@ import dev.liveset.VmId;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.PoolState;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Claim;
@@ -80,7 +81,22 @@ class AgentFenceStoriesTest {
     private void runAVm(int host) {
         int master = pool.agents[0].status().master();
         command(master, new Command.ForPool(new PoolCommand.EnableHa(true)));
-        VmRecord vm = new VmRecord(VM, "vm", 64, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, false, null, null);
+        VmRecord vm = new VmRecord(
+                VM,
+                "vm",
+                64,
+                VmRecord.Protection.RESTART,
+                0,
+                0,
+                -1L,
+                0,
+                false,
+                false,
+                null,
+                null,
+                false,
+                VmRecord.Hold.NONE,
+                Attributes.NONE);
         command(master, new Command.ForPool(new PoolCommand.DefineVm(vm)));
         command(master, new Command.ForPool(new PoolCommand.StartVm(VM, host)));
         pool.run(3 * SECOND);

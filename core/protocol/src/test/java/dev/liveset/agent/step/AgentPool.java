@@ -7,7 +7,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.agent.HealthSettings;
-import dev.liveset.failover.search.WorstFitPlanner;
+import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.PoolState;
 import dev.liveset.quorum.membership.QuorumPools;
@@ -149,7 +149,7 @@ final class AgentPool {
         links[host] = config.fates();
         boolean keepsVms = pool.mode() == PoolConfig.Mode.STRICT;
         agents[host] = new HostAgent(
-                config, keepsVms ? new TableRecovery(settings, new WorstFitPlanner()) : new LivesetOnlyRecovery(host));
+                config, keepsVms ? new TableRecovery(settings, new SearchingPlanner()) : new LivesetOnlyRecovery(host));
         packets[host] = null;
     }
 

@@ -1,6 +1,7 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Answer;
@@ -97,7 +98,21 @@ public final class SlotClearing {
 
     private static VmRecord allowedOn(VmRecord record, long hosts) {
         VmRecord setting = new VmRecord(
-                record.vm(), record.name(), 1, record.protection(), 0, 0, hosts, 0, false, false, null, null);
+                record.vm(),
+                record.name(),
+                1,
+                record.protection(),
+                0,
+                0,
+                hosts,
+                0,
+                false,
+                false,
+                null,
+                null,
+                false,
+                VmRecord.Hold.NONE,
+                Attributes.NONE);
         return record.withSettings(setting, Set.of(VmSetting.ALLOWED_HOSTS));
     }
 }

@@ -70,10 +70,6 @@ public record Claim(
         this(vm, permit, state, Migration.NONE, false, Problem.NONE, 0);
     }
 
-    public Claim withState(ClaimState next) {
-        return new Claim(vm, permit, next, migration, arrived, problem, largerMib);
-    }
-
     /** Returns whether the VM has run here under the permit of a move. */
     public boolean hasMovedIn() {
         return state == ClaimState.INCOMING && arrived;

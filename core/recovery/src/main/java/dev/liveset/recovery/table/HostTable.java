@@ -19,7 +19,8 @@ import java.util.List;
  */
 final class HostTable {
     /** What a pool has until its first command. It is never written. */
-    private static final PoolTable INITIAL = new PoolTable(0, 1, true, 0, List.of(), List.of());
+    private static final PoolTable INITIAL =
+            new PoolTable(0, 1, true, 0, List.of(), List.of(), false, PoolIntent.NONE, Attributes.NONE, List.of());
 
     /** Takes a new master past the late writes of earlier ones, and past a table that it could not read. */
     private static final long LEAP = 1L << 20;

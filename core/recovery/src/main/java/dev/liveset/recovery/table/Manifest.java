@@ -78,34 +78,20 @@ public record Manifest(
         foreign = List.copyOf(foreign);
     }
 
-    /**
-     * Creates the record for a host that has no number to identify its machine and accepts VMs only while its watchdog
-     * is armed.
-     */
-    public Manifest(
-            int host,
-            long incarnation,
-            long sequence,
-            long bootIdHigh,
-            long bootIdLow,
-            boolean armed,
-            int watchdogTimeoutMillis,
-            long promisedEpoch,
-            long memoryMib,
-            List<Claim> claims,
-            List<Answer> answers) {
-        this(
+    /** Returns the record that a host has in a newly formatted statefile, which lists no VMs. */
+    public static Manifest initial(int host) {
+        return new Manifest(
                 host,
-                incarnation,
-                sequence,
-                bootIdHigh,
-                bootIdLow,
-                armed,
-                watchdogTimeoutMillis,
-                promisedEpoch,
-                memoryMib,
-                claims,
-                answers,
+                0,
+                0,
+                0,
+                0,
+                false,
+                0,
+                0,
+                0,
+                List.of(),
+                List.of(),
                 0,
                 false,
                 false,
@@ -114,11 +100,6 @@ public record Manifest(
                 false,
                 false,
                 Fitness.FIT);
-    }
-
-    /** Returns the record that a host has in a newly formatted statefile, which lists no VMs. */
-    public static Manifest initial(int host) {
-        return new Manifest(host, 0, 0, 0, 0, false, 0, 0, 0, List.of(), List.of());
     }
 
     /**

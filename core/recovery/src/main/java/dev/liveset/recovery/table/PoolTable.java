@@ -44,28 +44,8 @@ public record PoolTable(
     public static final int SUPPORTED_VMS = 10_000;
 
     /** The table of a new pool, before any master has written to it. */
-    public static final PoolTable EMPTY = new PoolTable(0, 0, false, 0, List.of(), List.of());
-
-    /** Creates a table with {@code haOff} set to false, meaning that no operator has switched HA off. */
-    public PoolTable(
-            long epoch,
-            long sequence,
-            boolean haEnabled,
-            int hostFailuresToTolerate,
-            List<ConfirmedDead> confirmedDead,
-            List<VmRecord> vms) {
-        this(
-                epoch,
-                sequence,
-                haEnabled,
-                hostFailuresToTolerate,
-                confirmedDead,
-                vms,
-                false,
-                PoolIntent.NONE,
-                Attributes.NONE,
-                List.of());
-    }
+    public static final PoolTable EMPTY =
+            new PoolTable(0, 0, false, 0, List.of(), List.of(), false, PoolIntent.NONE, Attributes.NONE, List.of());
 
     public PoolTable {
         confirmedDead = List.copyOf(confirmedDead);

@@ -22,7 +22,7 @@ class AgentStartTest {
 
     private static RecoveryFixture fixture(long boot, boolean armed, Claim... claims) {
         RecoveryFixture fixture = new RecoveryFixture(1, 2, false, RecoveryRules.ALL);
-        fixture.own = new Manifest(
+        fixture.own = Stored.manifest(
                 1, 9, 7, 0, boot, armed, armed ? 2000 : 0, Permit.epoch(2, 0), 4096, List.of(claims), List.of());
         return fixture;
     }
@@ -74,7 +74,7 @@ class AgentStartTest {
         assertFalse(fixture.recovery.readyToJoin());
         assertEquals(1, fixture.warnings.size());
         assertEquals(9, fixture.own.incarnation(), "nothing may be written");
-        fixture.tables.put(0, new PoolTable(5, 1, true, 1, List.of(new ConfirmedDead(1, 9)), List.of()));
+        fixture.tables.put(0, Stored.table(5, 1, true, 1, List.of(new ConfirmedDead(1, 9)), List.of()));
         fixture.pass(2000);
         assertTrue(fixture.recovery.readyToJoin());
         assertEquals(List.of(), fixture.own.claims());
@@ -84,13 +84,13 @@ class AgentStartTest {
     void shouldWaitForAPersonWhenTheManifestOfItsFormerMachineIsLost() {
         RecoveryFixture fixture = new RecoveryFixture(1, 2, false, RecoveryRules.ALL, true);
         fixture.own = null;
-        fixture.ownTable = new PoolTable(Permit.epoch(1, 1), 1, true, 1, List.of(), List.of());
+        fixture.ownTable = Stored.table(Permit.epoch(1, 1), 1, true, 1, List.of(), List.of());
         fixture.view.onOtherMachine = true;
         fixture.view.incarnation[1] = 9;
-        fixture.tables.put(0, new PoolTable(5, 1, true, 1, List.of(new ConfirmedDead(1, 8)), List.of()));
+        fixture.tables.put(0, Stored.table(5, 1, true, 1, List.of(new ConfirmedDead(1, 8)), List.of()));
         fixture.pass(30_000);
         assertFalse(fixture.recovery.readyToJoin(), "said of an earlier life");
-        fixture.tables.put(0, new PoolTable(5, 2, true, 1, List.of(new ConfirmedDead(1, 9)), List.of()));
+        fixture.tables.put(0, Stored.table(5, 2, true, 1, List.of(new ConfirmedDead(1, 9)), List.of()));
         fixture.pass(2000);
         assertTrue(fixture.recovery.readyToJoin());
     }
@@ -238,7 +238,7 @@ class AgentStartTest {
     void shouldNotUseAnIncarnationAgain() {
         RecoveryFixture fixture = fixture(RecoveryFixture.BOOT - 1, false);
         Manifest former = fixture.own;
-        fixture.own = new Manifest(
+        fixture.own = Stored.manifest(
                 1, RecoveryFixture.INCARNATION, 7, 0, 5, false, 0, 0, 4096, former.claims(), former.answers());
         fixture.pass(3000);
         assertFalse(fixture.recovery.readyToJoin());
@@ -289,7 +289,7 @@ class AgentStartTest {
         fixture.view.regionSequence[1] = 8;
         fixture.pass(2000);
         assertFalse(fixture.recovery.readyToJoin());
-        fixture.own = new Manifest(1, 9, 8, 0, RecoveryFixture.BOOT, false, 0, 0, 4096, List.of(), List.of());
+        fixture.own = Stored.manifest(1, 9, 8, 0, RecoveryFixture.BOOT, false, 0, 0, 4096, List.of(), List.of());
         fixture.pass(2000);
         assertTrue(fixture.recovery.readyToJoin());
         assertTrue(fixture.warnings.isEmpty());
@@ -301,7 +301,7 @@ class AgentStartTest {
         fixture.settle();
         assertEquals(PoolTable.EMPTY, fixture.ownTable);
         RecoveryFixture later = fixture(RecoveryFixture.BOOT - 1, false);
-        later.own = new Manifest(
+        later.own = Stored.manifest(
                 1, 9, 7, 0, RecoveryFixture.BOOT - 1, false, 0, Permit.epoch(4, 1), 4096, List.of(), List.of());
         later.settle();
         assertEquals(null, later.ownTable, "its own was the newest, for all it knows");
@@ -370,7 +370,7 @@ class AgentStartTest {
         fixture.running = Set.of(ONE);
         fixture.settle();
         comeOnline(fixture);
-        fixture.follow(0, new PoolTable(Permit.epoch(2, 0), 1, true, 1, List.of(), List.of(wanted(ONE), wanted(TWO))));
+        fixture.follow(0, Stored.table(Permit.epoch(2, 0), 1, true, 1, List.of(), List.of(wanted(ONE), wanted(TWO))));
         assertEquals(List.of(), fixture.starts, "whether the second ran, this agent does not know");
         assertEquals(TWO, fixture.stops.get(0).vm());
         fixture.running = Set.of();
@@ -398,7 +398,7 @@ class AgentStartTest {
     void shouldKeepTheAnswersThatTheFormerAgentGave() {
         RecoveryFixture fixture = fixture(RecoveryFixture.BOOT, false);
         Answer answer = new Answer(ONE, PERMIT, Answer.Kind.FAILED);
-        fixture.own = new Manifest(1, 9, 7, 0, RecoveryFixture.BOOT, false, 0, 0, 4096, List.of(), List.of(answer));
+        fixture.own = Stored.manifest(1, 9, 7, 0, RecoveryFixture.BOOT, false, 0, 0, 4096, List.of(), List.of(answer));
         fixture.settle();
         assertEquals(RecoveryFixture.INCARNATION, fixture.own.incarnation());
         assertEquals(List.of(answer), fixture.own.answers());

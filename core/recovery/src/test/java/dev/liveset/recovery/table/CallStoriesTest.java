@@ -20,11 +20,11 @@ class CallStoriesTest {
     private static final Permit PERMIT = new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION);
 
     private static VmRecord record(boolean running, Permit assignment) {
-        return new VmRecord(VM, "vm", 512, VmRecord.Protection.RESTART, 1, 0, -1L, 0, false, running, assignment, null);
+        return Stored.vm(VM, "vm", 512, VmRecord.Protection.RESTART, 1, 0, -1L, 0, false, running, assignment, null);
     }
 
     private static PoolTable table(long sequence, VmRecord... vms) {
-        return new PoolTable(EPOCH, sequence, true, 1, List.of(), List.of(vms));
+        return Stored.table(EPOCH, sequence, true, 1, List.of(), List.of(vms));
     }
 
     private static RecoveryFixture starting() {
@@ -196,7 +196,7 @@ class CallStoriesTest {
         assertEquals(1, fixture.warnings.size());
         assertTrue(fixture.warnings.get(0).contains("(8)"), fixture.warnings.get(0));
         Permit permit = new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION);
-        VmRecord ninth = new VmRecord(
+        VmRecord ninth = Stored.vm(
                 new VmId(0, 10), "vm", 1, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, true, permit, null);
         fixture.follow(0, table(1, ninth));
         assertEquals(new VmId(0, 10), fixture.starts.get(0).vm(), "foreign domains take no room from the pool's VMs");
@@ -218,7 +218,7 @@ class CallStoriesTest {
         fixture.pass(4500);
         fixture.started(fixture.starts.get(0), CallOutcome.FAILED);
         fixture.manifestWritesHang = true;
-        fixture.own = new Manifest(1, 9, 40, 0, 1, true, 2000, 0, 4096, List.of(), List.of());
+        fixture.own = Stored.manifest(1, 9, 40, 0, 1, true, 2000, 0, 4096, List.of(), List.of());
         fixture.pass(6000);
         assertEquals(1, fixture.warnings.size());
         assertEquals(1, fixture.starts.size(), "whoever reads the disk now does not know of the claim");
@@ -263,7 +263,7 @@ class CallStoriesTest {
     }
 
     private static VmRecord other() {
-        return new VmRecord(OTHER, "o", 1, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, false, null, null);
+        return Stored.vm(OTHER, "o", 1, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, false, null, null);
     }
 
     @Test

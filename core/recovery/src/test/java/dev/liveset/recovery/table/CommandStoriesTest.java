@@ -33,7 +33,7 @@ class CommandStoriesTest {
     }
 
     private static VmRecord named(VmId id, String name, long mib, int startDelayMillis) {
-        return new VmRecord(id, name, mib, Protection.RESTART, 0, startDelayMillis, -1L, 0, false, false, null, null);
+        return Stored.vm(id, name, mib, Protection.RESTART, 0, startDelayMillis, -1L, 0, false, false, null, null);
     }
 
     @Test
@@ -203,7 +203,7 @@ class CommandStoriesTest {
         Permit ordered = new Permit(Permit.epoch(7, 1), 3, 1, 5);
         VmRecord halted = vm(ONE, 512, Protection.RESTART).withAssignment(ordered);
         RecoveryFixture fixture = RecoveryFixture.online(0, 2, RecoveryRules.ALL);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 0, List.of(), List.of(halted)));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 0, List.of(), List.of(halted)));
         fixture.view.lockHolder = 0;
         fixture.settle();
         Claim found = new Claim(ONE, new Permit(0, 0, 1, 5), ClaimState.RUNNING);
@@ -227,7 +227,7 @@ class CommandStoriesTest {
         VmRecord halted =
                 vm(ONE, 512, Protection.RESTART).withAssignment(ordered).withMove(move);
         RecoveryFixture fixture = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 0, List.of(), List.of(halted)));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 0, List.of(), List.of(halted)));
         fixture.tables.put(2, PoolTable.EMPTY);
         fixture.view.lockHolder = 0;
         fixture.settle();

@@ -17,7 +17,7 @@ class EpochStoriesTest {
     private static final VmRecord VM = MasterFixture.vm(ONE, 64, VmRecord.Protection.RESTART);
 
     private static PoolTable table(long epoch, long sequence, VmRecord... vms) {
-        return new PoolTable(epoch, sequence, true, 1, List.of(), List.of(vms));
+        return Stored.table(epoch, sequence, true, 1, List.of(), List.of(vms));
     }
 
     private static RecoveryFixture elected(RecoveryFixture fixture) {
@@ -214,7 +214,7 @@ class EpochStoriesTest {
         fixture.view.lockHolder = 1;
         fixture.settle();
         fixture.writesFail = false;
-        fixture.ownTable = new PoolTable(durable.epoch(), durable.sequence() + 1, true, 0, List.of(), List.of());
+        fixture.ownTable = Stored.table(durable.epoch(), durable.sequence() + 1, true, 0, List.of(), List.of());
         fixture.pass(6000);
         assertEquals(durable.sequence() + 1, fixture.ownTable.sequence());
         assertEquals(List.of(), fixture.warnings);
@@ -247,9 +247,9 @@ class EpochStoriesTest {
 
     @Test
     void shouldKeepTheTableReadableThatAFormerLifeWrote() {
-        PoolTable table = new PoolTable(Permit.epoch(7, 0), 20, true, 1, List.of(), List.of());
+        PoolTable table = Stored.table(Permit.epoch(7, 0), 20, true, 1, List.of(), List.of());
         RecoveryFixture fixture = new RecoveryFixture(0, 2, false, RecoveryRules.ALL);
-        fixture.own = new Manifest(0, 9, 7, 0, 1, true, 2000, Permit.epoch(7, 0), 4096, List.of(), List.of());
+        fixture.own = Stored.manifest(0, 9, 7, 0, 1, true, 2000, Permit.epoch(7, 0), 4096, List.of(), List.of());
         fixture.ownTable = table;
         fixture.settle();
         fixture.view.online = true;
@@ -275,9 +275,9 @@ class EpochStoriesTest {
         RecoveryFixture fixture = bootWithoutATable(Permit.epoch(7, 0));
         fixture.view.online = true;
         fixture.view.liveset = 0b11;
-        fixture.follow(1, new PoolTable(Permit.epoch(6, 1), 30, true, 1, List.of(), List.of()));
+        fixture.follow(1, Stored.table(Permit.epoch(6, 1), 30, true, 1, List.of(), List.of()));
         assertNull(fixture.ownTable);
-        fixture.follow(1, new PoolTable(Permit.epoch(8, 1), 40, true, 1, List.of(), List.of()));
+        fixture.follow(1, Stored.table(Permit.epoch(8, 1), 40, true, 1, List.of(), List.of()));
         assertEquals(PoolTable.EMPTY, fixture.ownTable);
         assertEquals(Permit.epoch(8, 1), fixture.own.promisedEpoch());
     }
@@ -285,18 +285,18 @@ class EpochStoriesTest {
     @Test
     void shouldNotTouchATableThatIsThereWhenAnotherMasterIsSeen() {
         RecoveryFixture fixture = new RecoveryFixture(0, 2, false, RecoveryRules.ALL);
-        fixture.own = new Manifest(0, 9, 7, 0, 1, true, 2000, Permit.epoch(7, 0), 4096, List.of(), List.of());
-        fixture.ownTable = new PoolTable(Permit.epoch(7, 0), 20, true, 1, List.of(), List.of());
+        fixture.own = Stored.manifest(0, 9, 7, 0, 1, true, 2000, Permit.epoch(7, 0), 4096, List.of(), List.of());
+        fixture.ownTable = Stored.table(Permit.epoch(7, 0), 20, true, 1, List.of(), List.of());
         fixture.settle();
         fixture.view.online = true;
         fixture.view.liveset = 0b11;
-        fixture.follow(1, new PoolTable(Permit.epoch(8, 1), 40, true, 1, List.of(), List.of()));
+        fixture.follow(1, Stored.table(Permit.epoch(8, 1), 40, true, 1, List.of(), List.of()));
         assertEquals(0, fixture.tablesWritten);
     }
 
     private static RecoveryFixture bootWithoutATable(long promised) {
         RecoveryFixture fixture = new RecoveryFixture(0, 2, false, RecoveryRules.ALL);
-        fixture.own = new Manifest(0, 9, 7, 0, 1, true, 2000, promised, 4096, List.of(), List.of());
+        fixture.own = Stored.manifest(0, 9, 7, 0, 1, true, 2000, promised, 4096, List.of(), List.of());
         fixture.settle();
         return fixture;
     }

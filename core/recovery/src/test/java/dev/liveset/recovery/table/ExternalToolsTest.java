@@ -33,7 +33,7 @@ class ExternalToolsTest {
     }
 
     private void follow(long sequence, VmRecord record) {
-        fixture.follow(0, new PoolTable(EPOCH, sequence, true, 1, List.of(), List.of(record)));
+        fixture.follow(0, Stored.table(EPOCH, sequence, true, 1, List.of(), List.of(record)));
     }
 
     private void runs() {

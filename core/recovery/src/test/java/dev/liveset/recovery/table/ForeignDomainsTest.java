@@ -72,7 +72,7 @@ class ForeignDomainsTest {
     private static RecoveryFixture bootsWithATwin(List<VmRecord> table) {
         RecoveryFixture fixture = new RecoveryFixture(1, 3, false, RecoveryRules.ALL);
         fixture.peer(2, 5, 1, true, EPOCH, List.of(FOUND), List.of());
-        fixture.tables.put(0, new PoolTable(EPOCH, 1, true, 1, List.of(), table));
+        fixture.tables.put(0, Stored.table(EPOCH, 1, true, 1, List.of(), table));
         fixture.view.writing = 0b100;
         fixture.running = Set.of(TWO);
         fixture.pass(5000);

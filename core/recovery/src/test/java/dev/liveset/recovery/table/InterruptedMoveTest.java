@@ -87,6 +87,6 @@ class InterruptedMoveTest {
     }
 
     private static PoolTable table(long sequence, VmRecord record) {
-        return new PoolTable(EPOCH, sequence, true, 0, List.of(), List.of(record));
+        return Stored.table(EPOCH, sequence, true, 0, List.of(), List.of(record));
     }
 }

@@ -86,7 +86,7 @@ class LargeRebalancingTest {
             fixture.tables.put(host, PoolTable.EMPTY);
             fixture.peer(host, 5, 2, true, EPOCH, claims.get(host), List.of());
         }
-        fixture.tables.put(1, new PoolTable(EPOCH, VMS + 1, true, 1, List.of(), vms));
+        fixture.tables.put(1, Stored.table(EPOCH, VMS + 1, true, 1, List.of(), vms));
         fixture.view.lockHolder = 0;
         fixture.settle();
         for (int host = 1; host < HOSTS; host++) {

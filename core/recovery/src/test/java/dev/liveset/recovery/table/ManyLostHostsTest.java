@@ -52,7 +52,7 @@ class ManyLostHostsTest {
         List<VmRecord> vms = IntStream.range(0, PoolTable.SUPPORTED_VMS)
                 .mapToObj(i -> VmRecord.agile(new VmId(1, i), "vm" + i, 16, Protection.RESTART))
                 .toList();
-        full.tables.put(1, new PoolTable(EPOCH, 1, true, 0, List.of(), vms));
+        full.tables.put(1, Stored.table(EPOCH, 1, true, 0, List.of(), vms));
         full.view.lockHolder = 0;
         full.settle();
         full.promise(1, List.of(), List.of());
@@ -105,7 +105,7 @@ class ManyLostHostsTest {
             fixture.tables.put(host, PoolTable.EMPTY);
             fixture.peer(host, 5, 2, true, EPOCH, claims.get(host), List.of());
         }
-        fixture.tables.put(1, new PoolTable(EPOCH, VMS + 1, true, 4, List.of(), vms));
+        fixture.tables.put(1, Stored.table(EPOCH, VMS + 1, true, 4, List.of(), vms));
         fixture.view.lockHolder = 0;
         fixture.settle();
         for (int host = 1; host < HOSTS; host++) {

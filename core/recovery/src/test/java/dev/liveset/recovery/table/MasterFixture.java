@@ -48,15 +48,15 @@ public final class MasterFixture {
     /** A protected VM with a restart order and a pause after its start. */
     static VmRecord ordered(VmId id, long mib, int order, int pauseMillis) {
         VmRecord.Protection protection = VmRecord.Protection.RESTART;
-        return new VmRecord(id, "vm" + id.low(), mib, protection, order, pauseMillis, -1L, 0, false, false, null, null);
+        return Stored.vm(id, "vm" + id.low(), mib, protection, order, pauseMillis, -1L, 0, false, false, null, null);
     }
 
     public static VmRecord vm(VmId id, long mib, VmRecord.Protection protection) {
-        return new VmRecord(id, "vm" + id.low(), mib, protection, 0, 0, -1L, 0, false, false, null, null);
+        return Stored.vm(id, "vm" + id.low(), mib, protection, 0, 0, -1L, 0, false, false, null, null);
     }
 
     static VmRecord allowedOn(VmRecord vm, long hosts) {
-        return new VmRecord(
+        return Stored.vm(
                 vm.vm(),
                 vm.name(),
                 vm.memoryMib(),

@@ -85,7 +85,7 @@ class MasterStoriesTest {
         refused(fixture, new PoolCommand.ShutdownVm(TWO));
         refused(fixture, new PoolCommand.MoveVm(ONE, 7));
         refused(fixture, new PoolCommand.ConfirmHostDead(1));
-        VmRecord nameless = new VmRecord(TWO, "", 1, Protection.RESTART, 0, 0, -1L, 0, false, false, null, null);
+        VmRecord nameless = Stored.vm(TWO, "", 1, Protection.RESTART, 0, 0, -1L, 0, false, false, null, null);
         refused(fixture, new PoolCommand.DefineVm(nameless));
         VmRecord big = ordered(TWO, 4000, 1, 0);
         done(fixture, new PoolCommand.DefineVm(big));

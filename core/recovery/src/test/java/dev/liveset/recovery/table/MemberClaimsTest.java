@@ -27,7 +27,7 @@ class MemberClaimsTest {
             MasterFixture.vm(ONE, 512, Protection.RESTART).withDesired(true);
 
     private static void follow(RecoveryFixture fixture, long sequence, VmRecord record) {
-        fixture.follow(0, new PoolTable(EPOCH, sequence, true, 1, List.of(), List.of(record)));
+        fixture.follow(0, Stored.table(EPOCH, sequence, true, 1, List.of(), List.of(record)));
     }
 
     private static void sees(RecoveryFixture fixture, VmState state) {
@@ -63,7 +63,7 @@ class MemberClaimsTest {
         List<VmRecord> vms = IntStream.range(0, RecoveryRules.MANY_VMS)
                 .mapToObj(vm -> MasterFixture.vm(new VmId(9, vm), 512, Protection.RESTART))
                 .toList();
-        fixture.follow(0, new PoolTable(EPOCH, 1, true, 1, List.of(), vms));
+        fixture.follow(0, Stored.table(EPOCH, 1, true, 1, List.of(), vms));
         fixture.pass(1000);
         long noted = fixture.mark.sequence(2);
 
@@ -75,7 +75,7 @@ class MemberClaimsTest {
         fixture.leap(1);
         assertEquals(noted + 100, fixture.mark.sequence(2));
 
-        fixture.follow(0, new PoolTable(EPOCH, 2, true, 1, List.of(), vms));
+        fixture.follow(0, Stored.table(EPOCH, 2, true, 1, List.of(), vms));
         assertEquals(2, fixture.recovery.table().sequence());
     }
 
@@ -137,7 +137,7 @@ class MemberClaimsTest {
         sees(fixture, VmState.MIGRATED);
         fixture.pass(5000);
         assertEquals(Claim.Migration.UNRESOLVED, claim(fixture).migration());
-        fixture.peer(2, 5, 3, true, EPOCH, List.of(arriving.withState(ClaimState.RUNNING)), List.of());
+        fixture.peer(2, 5, 3, true, EPOCH, List.of(Stored.inState(arriving, ClaimState.RUNNING)), List.of());
         fixture.pass(1000);
         assertEquals(List.of(), fixture.own.claims());
     }
@@ -183,7 +183,7 @@ class MemberClaimsTest {
         RecoveryFixture fixture = new RecoveryFixture(1, 2, false, RecoveryRules.ALL);
         List<Claim> claims = List.of(new Claim(ONE, OF_THE_FORMER_AGENT, ClaimState.CLAIMED));
         long former = OF_THE_FORMER_AGENT.incarnation();
-        fixture.own = new Manifest(1, former, 7, 0, RecoveryFixture.BOOT, false, 0, EPOCH, 4096, claims, List.of());
+        fixture.own = Stored.manifest(1, former, 7, 0, RecoveryFixture.BOOT, false, 0, EPOCH, 4096, claims, List.of());
         fixture.peer(0, 5, 1, true, EPOCH, List.of(), List.of());
         fixture.join(0b11);
         follow(fixture, 1, VM.withAssignment(OF_THE_FORMER_AGENT));
@@ -228,7 +228,7 @@ class MemberClaimsTest {
 
     @Test
     void shouldCompareBothHalvesOfABootId() {
-        Manifest manifest = new Manifest(1, 9, 7, 3, 4, false, 0, EPOCH, 4096, List.of(), List.of());
+        Manifest manifest = Stored.manifest(1, 9, 7, 3, 4, false, 0, EPOCH, 4096, List.of(), List.of());
         assertTrue(manifest.sameBoot(3, 4));
         assertFalse(manifest.sameBoot(2, 4));
         assertFalse(manifest.sameBoot(3, 5));

@@ -21,11 +21,11 @@ public class MemberStoriesTest {
     private static final Permit PERMIT = new Permit(EPOCH, 1, 1, RecoveryFixture.INCARNATION);
 
     private static VmRecord record(boolean running, Permit assignment, Permit move) {
-        return new VmRecord(VM, "vm", 512, VmRecord.Protection.RESTART, 1, 0, -1L, 0, false, running, assignment, move);
+        return Stored.vm(VM, "vm", 512, VmRecord.Protection.RESTART, 1, 0, -1L, 0, false, running, assignment, move);
     }
 
     private static PoolTable table(long epoch, long sequence, VmRecord... vms) {
-        return new PoolTable(epoch, sequence, true, 1, List.of(), List.of(vms));
+        return Stored.table(epoch, sequence, true, 1, List.of(), List.of(vms));
     }
 
     private static RecoveryFixture running() {
@@ -295,7 +295,7 @@ public class MemberStoriesTest {
     void shouldWriteItsManifestAgainAndStartNothingBeforeWhenTheDiskHoldsAnother() {
         RecoveryFixture fixture = RecoveryFixture.online(1, 2, RecoveryRules.ALL);
         Manifest last = fixture.own;
-        fixture.own = new Manifest(1, 9, 40, 0, 1, true, 2000, 0, 4096, List.of(), List.of());
+        fixture.own = Stored.manifest(1, 9, 40, 0, 1, true, 2000, 0, 4096, List.of(), List.of());
         fixture.manifestWritesHang = true;
         fixture.pass(6000);
         fixture.follow(0, table(EPOCH, 1, record(true, PERMIT, null)));

@@ -26,7 +26,7 @@ class MigratedOutTest {
             MasterFixture.vm(ONE, 512, Protection.RESTART).withDesired(true).withAssignment(PERMIT);
 
     private static PoolTable table(long sequence, VmRecord record) {
-        return new PoolTable(EPOCH, sequence, true, 1, List.of(), List.of(record));
+        return Stored.table(EPOCH, sequence, true, 1, List.of(), List.of(record));
     }
 
     private static void migrate(RecoveryFixture fixture) {

@@ -39,7 +39,7 @@ class MissingVmTest {
     }
 
     private void follow(VmRecord record, ConfirmedDead... confirmed) {
-        fixture.follow(0, new PoolTable(EPOCH, ++sequence, true, 1, List.of(confirmed), List.of(record)));
+        fixture.follow(0, Stored.table(EPOCH, ++sequence, true, 1, List.of(confirmed), List.of(record)));
     }
 
     private void listsItsVms(int host) {
@@ -142,7 +142,7 @@ class MissingVmTest {
 
     @Test
     void shouldLeaveItToAHostOnWhichItIsStillArriving() {
-        fixture.peer(2, 5, 2, true, EPOCH, List.of(FOUND_ON_HOST_2.withState(ClaimState.UNKNOWN)), List.of());
+        fixture.peer(2, 5, 2, true, EPOCH, List.of(Stored.inState(FOUND_ON_HOST_2, ClaimState.UNKNOWN)), List.of());
         listsItsVms(2);
         assertFalse(isRestarted());
         assertEquals(List.of(new Answer(ONE, PERMIT, Answer.Kind.STOPPED)), fixture.own.answers());

@@ -27,7 +27,7 @@ class MoveStoriesTest {
         assertEquals(source.permit(), assignment(fixture, ONE));
         fixture.promise(2, List.of(new Claim(ONE, move, ClaimState.INCOMING)), List.of());
         assertEquals(move, assignment(fixture, ONE), "turned");
-        fixture.promise(1, List.of(source.withState(ClaimState.STOPPING)), List.of());
+        fixture.promise(1, List.of(Stored.inState(source, ClaimState.STOPPING)), List.of());
         assertEquals(move, assignment(fixture, ONE));
         fixture.promise(1, List.of(), List.of(new Answer(ONE, source.permit(), Answer.Kind.STOPPED)));
         assertNull(record(fixture, ONE).move());
@@ -91,7 +91,7 @@ class MoveStoriesTest {
         done(fixture, new PoolCommand.MoveVm(ONE, 2));
         Permit move = record(fixture, ONE).move();
         fixture.promise(2, List.of(new Claim(ONE, move, ClaimState.INCOMING)), List.of());
-        fixture.promise(1, List.of(source.withState(ClaimState.STOPPING)), List.of());
+        fixture.promise(1, List.of(Stored.inState(source, ClaimState.STOPPING)), List.of());
         fixture.promise(2, List.of(), List.of(new Answer(ONE, move, Answer.Kind.REFUSED)));
         fixture.promise(1, List.of(), List.of(new Answer(ONE, source.permit(), Answer.Kind.STOPPED)));
         fixture.pass(500);
@@ -168,7 +168,7 @@ class MoveStoriesTest {
                 .withAssignment(runs)
                 .withMove(ordered);
         RecoveryFixture fixture = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
-        fixture.tables.put(1, new PoolTable(former, 20, true, 0, List.of(), List.of(moving)));
+        fixture.tables.put(1, Stored.table(former, 20, true, 0, List.of(), List.of(moving)));
         fixture.tables.put(2, PoolTable.EMPTY);
         fixture.view.lockHolder = 0;
         fixture.settle();

@@ -15,7 +15,7 @@ class NewestFirstTest {
     }
 
     private static PoolTable table(long[] stamp) {
-        return new PoolTable(stamp[0], stamp[1], false, 0, List.of(), List.of());
+        return Stored.table(stamp[0], stamp[1], false, 0, List.of(), List.of());
     }
 
     private static Permit permit(long[] stamp) {
@@ -23,7 +23,7 @@ class NewestFirstTest {
     }
 
     private static KnownManifest manifest(long[] stamp) {
-        return new KnownManifest(new Manifest(0, stamp[0], stamp[1], 0, 0, false, 0, 0, 64, List.of(), List.of()));
+        return new KnownManifest(Stored.manifest(0, stamp[0], stamp[1], 0, 0, false, 0, 0, 64, List.of(), List.of()));
     }
 
     @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Where the master finds room for a VM, and what it says when there is none. */
 class PlacementStoriesTest {
     private static VmRecord grouped(VmId id) {
-        return new VmRecord(id, "vm" + id.low(), 64, Protection.RESTART, 0, 0, -1L, 7, true, false, null, null);
+        return Stored.vm(id, "vm" + id.low(), 64, Protection.RESTART, 0, 0, -1L, 7, true, false, null, null);
     }
 
     @Test
@@ -140,8 +140,8 @@ class PlacementStoriesTest {
     @Test
     void shouldPlaceAVmWithoutANameThatAFormerMasterLeft() {
         RecoveryFixture fixture = RecoveryFixture.online(0, 2, RecoveryRules.ALL);
-        VmRecord nameless = new VmRecord(ONE, "", 64, Protection.RESTART, 0, 0, -1L, 0, false, true, null, null);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of(nameless)));
+        VmRecord nameless = Stored.vm(ONE, "", 64, Protection.RESTART, 0, 0, -1L, 0, false, true, null, null);
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of(nameless)));
         fixture.view.lockHolder = 0;
         fixture.settle();
         fixture.promise(1, List.of(), List.of());

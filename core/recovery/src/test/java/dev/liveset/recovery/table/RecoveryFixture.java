@@ -3,7 +3,7 @@ package dev.liveset.recovery.table;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.failover.FailoverPlanner;
-import dev.liveset.failover.search.WorstFitPlanner;
+import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
@@ -90,7 +90,7 @@ public final class RecoveryFixture implements RecoveryActions {
     }
 
     RecoveryFixture(int self, int hosts, boolean acceptsUnarmed, RecoveryRules rules, boolean firstOfBoot) {
-        this(self, hosts, acceptsUnarmed, rules, firstOfBoot, 8, new WorstFitPlanner());
+        this(self, hosts, acceptsUnarmed, rules, firstOfBoot, 8, new SearchingPlanner());
     }
 
     RecoveryFixture(
@@ -171,7 +171,7 @@ public final class RecoveryFixture implements RecoveryActions {
 
     /** The same with a hypervisor that moves VMs while they run. */
     static RecoveryFixture movingLive(int self, int hosts) {
-        return movingLive(self, hosts, 8, new WorstFitPlanner());
+        return movingLive(self, hosts, 8, new SearchingPlanner());
     }
 
     static RecoveryFixture movingLive(int self, int hosts, int maxVms, FailoverPlanner planner) {
@@ -215,7 +215,7 @@ public final class RecoveryFixture implements RecoveryActions {
                 RecoveryRules.ALL,
                 true,
                 8,
-                new WorstFitPlanner(),
+                new SearchingPlanner(),
                 incarnation + 1,
                 own.bootIdLow() + 1,
                 mark.copy(),

@@ -124,7 +124,7 @@ class RestartStoriesTest {
         VmRecord wanted = allowedOn(vm(ONE, 512, Protection.RESTART), 0b10)
                 .withDesired(true)
                 .withAssignment(former);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of(wanted)));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of(wanted)));
         fixture.peer(1, 5, 2, true, Permit.epoch(7, 1), List.of(), List.of(new Answer(ONE, former, kind)));
         fixture.view.lockHolder = 0;
         fixture.settle();

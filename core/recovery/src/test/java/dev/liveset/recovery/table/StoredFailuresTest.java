@@ -6,7 +6,7 @@ import static dev.liveset.recovery.table.MasterFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.VmId;
-import dev.liveset.failover.search.WorstFitPlanner;
+import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
@@ -33,7 +33,7 @@ class StoredFailuresTest {
 
     @Test
     void shouldStoreOnlyAsManyRecordsAsFitInAFullTable() {
-        RecoveryFixture fixture = RecoveryFixture.online(0, 2, 15, new WorstFitPlanner());
+        RecoveryFixture fixture = RecoveryFixture.online(0, 2, 15, new SearchingPlanner());
         fixture.view.lockHolder = 0;
         fixture.settle();
         fixture.promise(1, List.of(), List.of());

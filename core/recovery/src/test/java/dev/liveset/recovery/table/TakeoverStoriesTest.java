@@ -24,7 +24,7 @@ public class TakeoverStoriesTest {
         fixture.peer(1, 5, 2, true, Permit.epoch(9, 2), List.of(new Claim(ONE, high, ClaimState.RUNNING)), List.of());
         fixture.peer(2, 5, 2, true, Permit.epoch(4, 2), List.of(), List.of());
         fixture.tables.put(1, PoolTable.EMPTY);
-        fixture.tables.put(2, new PoolTable(Permit.epoch(7, 2), 3, true, 1, List.of(), List.of()));
+        fixture.tables.put(2, Stored.table(Permit.epoch(7, 2), 3, true, 1, List.of(), List.of()));
         fixture.view.lockHolder = 0;
         fixture.settle();
         assertEquals(Permit.epoch(10, 0), fixture.ownTable.epoch());
@@ -36,8 +36,8 @@ public class TakeoverStoriesTest {
     @Test
     void shouldCopyTheTableWithTheHighestSequenceNotTheHighestEpoch() {
         RecoveryFixture fixture = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of()));
-        fixture.tables.put(2, new PoolTable(Permit.epoch(7, 2), 11, false, 0, List.of(), List.of()));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of()));
+        fixture.tables.put(2, Stored.table(Permit.epoch(7, 2), 11, false, 0, List.of(), List.of()));
         fixture.view.lockHolder = 0;
         fixture.settle();
         assertTrue(fixture.ownTable.haEnabled(), "a late copy of an older table must not win");
@@ -46,12 +46,12 @@ public class TakeoverStoriesTest {
     @Test
     void shouldKeepItsEditsWhenADeadMastersManyLateWritesLand() {
         RecoveryFixture fixture = MasterFixture.elected(2);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of()));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of()));
         fixture.pass(1000);
         fixture.promise(1, List.of(), List.of());
         fixture.pass(1000);
         assertEquals(CommandResult.OK, fixture.command(new PoolCommand.EnableHa(false)));
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20 + 500, true, 1, List.of(), List.of()));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20 + 500, true, 1, List.of(), List.of()));
         fixture.view.lockHolder = -1;
         fixture.settle();
         fixture.view.lockHolder = 0;
@@ -75,7 +75,7 @@ public class TakeoverStoriesTest {
     @Test
     void shouldNotBePastOneThatActedBecauseItTriedOftenAndNeverDid() {
         RecoveryFixture fixture = RecoveryFixture.online(0, 2, RecoveryRules.ALL);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of()));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of()));
         fixture.view.lockHolder = 0;
         fixture.writesFail = true;
         fixture.pass(10_000);
@@ -109,7 +109,7 @@ public class TakeoverStoriesTest {
     static boolean isAssignedBeforeAllHavePromised() {
         RecoveryFixture fixture = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
         VmRecord wanted = ordered(ONE, 512, 1, 0).withDesired(true);
-        fixture.tables.put(1, new PoolTable(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of(wanted)));
+        fixture.tables.put(1, Stored.table(Permit.epoch(7, 1), 20, true, 1, List.of(), List.of(wanted)));
         fixture.view.lockHolder = 0;
         fixture.settle();
         fixture.promise(1, List.of(), List.of());

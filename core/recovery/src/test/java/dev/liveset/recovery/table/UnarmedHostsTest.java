@@ -40,7 +40,7 @@ class UnarmedHostsTest {
         fixture.settle();
         long epoch = Permit.epoch(1, 0);
         VmRecord assigned = VM.withDesired(true).withAssignment(new Permit(epoch, 1, 1, RecoveryFixture.INCARNATION));
-        fixture.follow(0, new PoolTable(epoch, 1, true, 1, List.of(), List.of(assigned)));
+        fixture.follow(0, Stored.table(epoch, 1, true, 1, List.of(), List.of(assigned)));
         assertEquals(List.of(), fixture.starts);
 
         fixture.pass(500);

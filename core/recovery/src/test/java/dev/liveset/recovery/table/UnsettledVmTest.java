@@ -63,7 +63,7 @@ class UnsettledVmTest {
 
     @Test
     void shouldNotRenewThePermitOfAMissingVmOnAnUnarmedHost() {
-        setArmed(1, false, source.withState(ClaimState.UNKNOWN));
+        setArmed(1, false, Stored.inState(source, ClaimState.UNKNOWN));
         done(fixture, new PoolCommand.StartVm(ONE, -1));
         assertEquals(source.permit(), assignment(fixture, ONE));
     }
@@ -161,7 +161,7 @@ class UnsettledVmTest {
     @Test
     void shouldWaitWhileTheSourceOfAFailedMoveSearchesForTheVm() {
         Permit move = beginMove();
-        fixture.promise(1, List.of(source.withState(ClaimState.UNKNOWN)), List.of());
+        fixture.promise(1, List.of(Stored.inState(source, ClaimState.UNKNOWN)), List.of());
         MasterFixture.die(fixture, 2);
         fixture.pass(5000);
         assertEquals(move, assignment(fixture, ONE));
@@ -176,7 +176,7 @@ class UnsettledVmTest {
         Permit former = new Permit(Permit.epoch(7, 1), 1, 2, 5);
         VmRecord halted = MasterFixture.vm(ONE, 512, Protection.RESTART).withAssignment(former);
         RecoveryFixture master = RecoveryFixture.online(0, 3, RecoveryRules.ALL);
-        master.tables.put(1, new PoolTable(former.epoch(), 20, true, 0, List.of(), List.of(halted)));
+        master.tables.put(1, Stored.table(former.epoch(), 20, true, 0, List.of(), List.of(halted)));
         master.tables.put(2, PoolTable.EMPTY);
         master.view.lockHolder = 0;
         master.settle();

@@ -61,11 +61,6 @@ public final class CoverageGoals {
 
     private CoverageGoals() {}
 
-    /** Returns the {@link Coverage} counter names of the goals that were not reached. */
-    public static List<String> missing(Coverage coverage) {
-        return missing(coverage, false);
-    }
-
     /**
      * Returns the {@link Coverage} counter names of the goals that were not reached.
      *

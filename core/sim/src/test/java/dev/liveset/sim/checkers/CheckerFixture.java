@@ -10,6 +10,7 @@ import dev.liveset.agent.step.Effect;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.Stored;
 import dev.liveset.sim.SimPools;
 import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.faults.SimAction;
@@ -64,7 +65,7 @@ final class CheckerFixture implements AutoCloseable {
 
     /** The host writes a table with this sequence. */
     void writesTable(int host, long sequence) {
-        PoolTable table = new PoolTable(Permit.epoch(1, host), sequence, true, 1, List.of(), List.of());
+        PoolTable table = Stored.table(Permit.epoch(1, host), sequence, true, 1, List.of(), List.of());
         does(host, new Effect.WriteTable(table, sequence));
     }
 
@@ -131,7 +132,7 @@ final class CheckerFixture implements AutoCloseable {
     }
 
     static VmRecord record(int number) {
-        return new VmRecord(
+        return Stored.vm(
                 vm(number), "vm" + number, 1_024, VmRecord.Protection.RESTART, 0, 0, -1L, 0, false, true, null, null);
     }
 

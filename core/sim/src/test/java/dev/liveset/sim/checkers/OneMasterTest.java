@@ -3,6 +3,7 @@ package dev.liveset.sim.checkers;
 import dev.liveset.agent.step.Effect;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.recovery.table.Stored;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,7 +84,7 @@ class OneMasterTest {
         fixture.writesTable(1, 1);
         fixture.does(0, new Effect.WriteTable(PoolTable.EMPTY, 9));
         fixture.seesNothing();
-        fixture.does(0, new Effect.WriteTable(new PoolTable(0, 0, true, 0, List.of(), List.of()), 10));
+        fixture.does(0, new Effect.WriteTable(Stored.table(0, 0, true, 0, List.of(), List.of()), 10));
         fixture.sees("h1 writes the pool table while h2 still is master");
     }
 
@@ -91,7 +92,7 @@ class OneMasterTest {
     void shouldTakeAnotherContentForAnActAlsoAfterAFormerProcess() {
         lives(0);
         fixture.writesTable(1, 1);
-        fixture.does(0, new Effect.WriteTable(new PoolTable(Permit.epoch(2, 0), 2, true, 1, List.of(), List.of()), 9));
+        fixture.does(0, new Effect.WriteTable(Stored.table(Permit.epoch(2, 0), 2, true, 1, List.of(), List.of()), 9));
         fixture.sees("h1 writes the pool table while h2 still is master");
     }
 
@@ -99,7 +100,7 @@ class OneMasterTest {
     void shouldTakeATableThatOnlyAnotherHostWroteForAnAct() {
         lives(0);
         fixture.writesTable(1, 1);
-        fixture.does(2, new Effect.WriteTable(new PoolTable(Permit.epoch(1, 0), 2, true, 1, List.of(), List.of()), 9));
+        fixture.does(2, new Effect.WriteTable(Stored.table(Permit.epoch(1, 0), 2, true, 1, List.of(), List.of()), 9));
         fixture.sees("h3 writes the pool table while h2 still is master");
     }
 

@@ -10,8 +10,8 @@ class CoverageGoalsTest {
     @Test
     void shouldAskForMovesByOtherToolsOnlyOfARunThatHasThem() {
         Coverage nothing = new Coverage();
-        assertTrue(CoverageGoals.missing(nothing).contains("branch e3 claimed"));
-        assertFalse(CoverageGoals.missing(nothing).contains("branch moved by others"));
+        assertTrue(CoverageGoals.missing(nothing, false).contains("branch e3 claimed"));
+        assertFalse(CoverageGoals.missing(nothing, false).contains("branch moved by others"));
         assertTrue(CoverageGoals.missing(nothing, true).contains("branch moved by others"));
     }
 }

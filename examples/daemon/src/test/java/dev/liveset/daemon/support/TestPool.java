@@ -6,7 +6,9 @@ import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -22,7 +24,16 @@ public final class TestPool {
 
     public static final VmId WEB = new VmId(0, 7);
     public static final PoolTable TABLE = new PoolTable(
-            1, 1, true, 1, List.of(), List.of(VmRecord.agile(WEB, "web", 64, VmRecord.Protection.RESTART)));
+            1,
+            1,
+            true,
+            1,
+            List.of(),
+            List.of(VmRecord.agile(WEB, "web", 64, VmRecord.Protection.RESTART)),
+            false,
+            PoolIntent.NONE,
+            Attributes.NONE,
+            List.of());
 
     private TestPool() {}
 

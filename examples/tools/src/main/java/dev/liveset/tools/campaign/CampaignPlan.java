@@ -14,11 +14,6 @@ import java.util.List;
  * @param part the part of them that runs here
  */
 public record CampaignPlan(int fewestHosts, int mostHosts, long firstSeed, long schedules, CampaignPart part) {
-    /** A plan that runs the whole campaign here. */
-    public CampaignPlan(int fewestHosts, int mostHosts, long firstSeed, long schedules) {
-        this(fewestHosts, mostHosts, firstSeed, schedules, CampaignPart.ALL);
-    }
-
     /** The number of schedules in this part. */
     long ownSchedules() {
         long sum = 0;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CampaignTest {
     private static final String SETTINGS = "--hosts 2-4 --seed 5";
-    private static final CampaignPlan PLAN = new CampaignPlan(2, 4, 5, 10);
+    private static final CampaignPlan PLAN = new CampaignPlan(2, 4, 5, 10, CampaignPart.ALL);
 
     @TempDir
     private Path folder;
@@ -87,7 +87,7 @@ class CampaignTest {
         inOneGo.run(1, new PrintWriter(progress));
         CampaignTotals whole = inOneGo.totals();
 
-        runAll(new CampaignPlan(2, 4, 5, 4), 2);
+        runAll(new CampaignPlan(2, 4, 5, 4, CampaignPart.ALL), 2);
         CampaignTotals pieces = runAll(PLAN, 2);
 
         assertEquals(10, pieces.schedules());
@@ -138,7 +138,7 @@ class CampaignTest {
 
     @Test
     void shouldRememberEachPoolSizeAtWhichASeedFailed() throws Exception {
-        CampaignPlan plan = new CampaignPlan(2, 3, 5, 2);
+        CampaignPlan plan = new CampaignPlan(2, 3, 5, 2, CampaignPart.ALL);
         for (int run = 0; run < 2; run++) {
             try (CampaignFile file = file()) {
                 Campaign campaign = new Campaign(plan, CampaignTest::failing, file);

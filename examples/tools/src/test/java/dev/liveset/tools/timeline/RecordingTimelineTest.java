@@ -13,10 +13,12 @@ import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -42,7 +44,8 @@ class RecordingTimelineTest {
         VmRecord vm = VmRecord.agile(WEB, "~1", 64, VmRecord.Protection.RESTART)
                 .withDesired(true)
                 .withAssignment(permit);
-        PoolTable table = new PoolTable(64, 1, true, 0, List.of(), List.of(vm));
+        PoolTable table = new PoolTable(
+                64, 1, true, 0, List.of(), List.of(vm), false, PoolIntent.NONE, Attributes.NONE, List.of());
         List<Claim> claims =
                 Stream.of(here).map(state -> new Claim(WEB, permit, state)).toList();
         return new PoolEvent.StatusChanged(new PoolStatus(
