@@ -1,5 +1,6 @@
 package dev.liveset.text;
 
+import static dev.liveset.LivesetException.invalid;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -81,9 +82,5 @@ public final class Utf8File {
             throw invalid(file + " has more than " + MOST_LINES + " lines; check that this is the right file.");
         }
         return lines;
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.sim;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.member.KeyChange;
@@ -64,7 +66,7 @@ final class TestKeyChange implements KeyChange.Hosts {
             if (risks.isEmpty()) {
                 return;
             } else if (look == RISK_LOOKS) {
-                throw refused(risks.stream().map(RestartRisk::sentence).collect(Collectors.joining(" ")));
+                throw invalid(risks.stream().map(RestartRisk::sentence).collect(Collectors.joining(" ")));
             }
             pool.run(Duration.ofSeconds(1));
         }
@@ -78,7 +80,7 @@ final class TestKeyChange implements KeyChange.Hosts {
     private Member member(String name) {
         TestHost host = pool.host(name);
         if (!host.isRunning() || host.member().state() == MemberState.IN_MAINTENANCE) {
-            throw refused(name + " is not online. A change of the key needs all hosts.");
+            throw invalid(name + " is not online. A change of the key needs all hosts.");
         }
         return host.member();
     }
@@ -89,9 +91,5 @@ final class TestKeyChange implements KeyChange.Hosts {
         } catch (CompletionException e) {
             throw e.getCause() instanceof LivesetException refusal ? refusal : e;
         }
-    }
-
-    private static LivesetException refused(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 }

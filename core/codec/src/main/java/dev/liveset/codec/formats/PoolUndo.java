@@ -1,5 +1,7 @@
 package dev.liveset.codec.formats;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
@@ -58,7 +60,7 @@ public final class PoolUndo {
         PoolConfig last = found.newest(HostSet.EMPTY);
         long number = last.edition().number();
         if (number == 0) {
-            throw refused("The pool still has its original configuration; there is no change to undo.");
+            throw invalid("The pool still has its original configuration; there is no change to undo.");
         }
         PoolConfig before = null;
         long highest = number;
@@ -74,7 +76,7 @@ public final class PoolUndo {
             }
         }
         if (holders == HostSet.EMPTY) {
-            throw refused(
+            throw invalid(
                     "The last change has already been undone, or the statefile has moved to another disk; start the hosts.");
         }
         Edition atRest = new Edition(0, 0, 0, null, false, last.edition().statefile(), null);
@@ -85,14 +87,14 @@ public final class PoolUndo {
 
     private static void check(PoolConfig last, PoolConfig restored, long holders, boolean isReconstructed) {
         if (PoolSteps.between(last, restored).isEmpty()) {
-            throw refused(
+            throw invalid(
                     isReconstructed
                             ? "The disk does not record the configuration before the last change, and the pool file has only the current one; write the addresses, timings and policy that you want to restore into that file."
                             : "The pool's last configuration change moved the statefile to another disk. That cannot be undone while the pool is stopped, because the old disk is out of date; start the hosts, and then move the statefile back.");
         }
         long reused = last.slotsWithOtherIds(restored) & restored.countedHosts();
         if (reused != HostSet.EMPTY) {
-            throw refused(
+            throw invalid(
                     "The statefile data of the removed host "
                             + restored.host(HostSet.lowest(reused)).name()
                             + " was erased for another host, so the change cannot be undone; start the pool, and add the host again.");
@@ -100,12 +102,12 @@ public final class PoolUndo {
         long dropped = holders & last.countedHosts() & ~restored.countedHosts();
         if (dropped != HostSet.EMPTY) {
             String name = last.host(HostSet.lowest(dropped)).name();
-            throw refused(
+            throw invalid(
                     "Host " + name
                             + " has run since it was added, and may have VMs, so adding it cannot be undone; start the pool, and then remove the host.");
         }
         if (isReconstructed && PoolAddresses.problem(restored) != null) {
-            throw refused(PoolAddresses.problem(restored) + " Correct that in the pool file.");
+            throw invalid(PoolAddresses.problem(restored) + " Correct that in the pool file.");
         }
     }
 
@@ -159,9 +161,5 @@ public final class PoolUndo {
             }
         }
         return pool;
-    }
-
-    private static LivesetException refused(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 }

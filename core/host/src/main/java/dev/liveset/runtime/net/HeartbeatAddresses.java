@@ -1,8 +1,9 @@
 package dev.liveset.runtime.net;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
-import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -55,9 +56,5 @@ public final class HeartbeatAddresses {
 
     private static String text(HostConfig host, int network) {
         return host.addresses().get(network).getAddress().getHostAddress();
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 }

@@ -1,7 +1,8 @@
 package dev.liveset.recovery.settings;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
-import dev.liveset.LivesetException.Code;
 import dev.liveset.spelling.Spellings;
 import java.util.Optional;
 
@@ -61,9 +62,5 @@ public enum Notation {
                         && Spellings.flag(value)
                                 .orElseThrow(() ->
                                         invalid("'" + key + "=" + value + "' needs " + first + " or " + second + "."));
-    }
-
-    static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 }

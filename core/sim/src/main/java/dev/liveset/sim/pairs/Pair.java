@@ -1,5 +1,7 @@
 package dev.liveset.sim.pairs;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import java.math.BigDecimal;
@@ -76,10 +78,6 @@ public final class Pair {
                                 .map(Half::toString)
                                 .collect(Collectors.joining(", "))
                         + "."));
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 
     public Shape shape() {

@@ -1,5 +1,7 @@
 package dev.liveset.sim.replay;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.PoolConfig;
@@ -270,9 +272,5 @@ public final class Recording {
 
     private static LivesetException damaged(Path path, RuntimeException e) {
         return new LivesetException(Code.INVALID_CONFIG, path + " is damaged and cannot be replayed.", e);
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.control;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.support.PlainText;
 import java.util.ArrayList;
@@ -46,10 +48,6 @@ public record Request(List<String> options, List<String> words) {
             throw invalid("--wait works only with vm start, vm stop, vm restart, vm migrate and host on.");
         }
         return arguments;
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 
     public boolean json() {

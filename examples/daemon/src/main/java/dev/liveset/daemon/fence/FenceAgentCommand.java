@@ -1,5 +1,7 @@
 package dev.liveset.daemon.fence;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -264,9 +266,5 @@ public final class FenceAgentCommand implements Callable<Integer> {
 
     private PrintWriter out() {
         return spec.commandLine().getOut();
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.member.Invitation;
@@ -79,7 +81,7 @@ record JoinToken(Settings shared, Invitation invitation) {
                 // Reported below.
             }
         }
-        throw Settings.invalid(
+        throw invalid(
                 "The token is incomplete or damaged. For a new one, run this on a host of the pool: liveset pool token");
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import static dev.liveset.LivesetException.invalid;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -33,7 +35,7 @@ public final class PoolTokenCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Settings settings = Settings.read(config);
         if (!settings.keys().isPresent()) {
-            throw Settings.invalid("A token needs a pool with a key. Add the host with 'liveset host add' instead.");
+            throw invalid("A token needs a pool with a key. Add the host with 'liveset host add' instead.");
         }
         spec.commandLine().getOut().println(token.instructions(JoinToken.shared(settings, config), settings.keys(), 1));
         spec.commandLine().getOut().flush();

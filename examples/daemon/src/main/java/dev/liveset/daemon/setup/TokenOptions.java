@@ -1,5 +1,7 @@
 package dev.liveset.daemon.setup;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.member.Invitation;
@@ -29,7 +31,7 @@ final class TokenOptions {
     /** Returns the instructions for joining. A here-string keeps the token out of the process list. */
     String instructions(Settings shared, PoolKeys keys, int usualJoins) throws IOException {
         if (joins != null && !names.isEmpty()) {
-            throw Settings.invalid("Give either --joins or --for.");
+            throw invalid("Give either --joins or --for.");
         }
         int count = joins == null ? usualJoins : joins;
         Instant expires = Instant.now().plus(Amounts.time(valid));

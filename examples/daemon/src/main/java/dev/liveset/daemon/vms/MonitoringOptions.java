@@ -1,7 +1,8 @@
 package dev.liveset.daemon.vms;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
-import dev.liveset.LivesetException.Code;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.runtime.HostCheck;
 import dev.liveset.runtime.LivenessProbe;
@@ -105,9 +106,5 @@ public final class MonitoringOptions {
                 throw new IOException(result.said());
             }
         };
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 }

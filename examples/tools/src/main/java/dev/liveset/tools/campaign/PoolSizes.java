@@ -1,5 +1,7 @@
 package dev.liveset.tools.campaign;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,12 +19,12 @@ public record PoolSizes(int fewest, int most) {
     public static PoolSizes parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
-            throw refused("Give --hosts as one number or as a range like 2-8; '" + text + "' is neither.");
+            throw invalid("Give --hosts as one number or as a range like 2-8; '" + text + "' is neither.");
         }
         int fewest = Integer.parseInt(form.group(1));
         int most = form.group(2) == null ? fewest : Integer.parseInt(form.group(2));
         if (fewest < 2 || most > 64 || most < fewest) {
-            throw refused("A simulated pool has 2 to 64 hosts; " + text + " were asked for.");
+            throw invalid("A simulated pool has 2 to 64 hosts; " + text + " were asked for.");
         }
         return new PoolSizes(fewest, most);
     }
@@ -30,9 +32,5 @@ public record PoolSizes(int fewest, int most) {
     /** Just this size. */
     public static PoolSizes of(int hosts) {
         return new PoolSizes(hosts, hosts);
-    }
-
-    private static LivesetException refused(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 }

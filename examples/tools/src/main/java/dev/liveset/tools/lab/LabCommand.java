@@ -1,7 +1,7 @@
 package dev.liveset.tools.lab;
 
-import dev.liveset.LivesetException;
-import dev.liveset.LivesetException.Code;
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.daemon.page.PageServer;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.LogOptions;
@@ -252,9 +252,5 @@ public final class LabCommand implements Callable<Integer> {
         if (!all.containsAll(steps)) {
             throw invalid("The lab has the steps 1 to " + all.size() + ", not all of " + steps + ".");
         }
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 }

@@ -1,5 +1,7 @@
 package dev.liveset.tools.simulate;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.daemon.config.PoolFile;
@@ -82,20 +84,20 @@ final class PairOptions {
 
     private void check(CommandLine command, Path poolFile, int threads) {
         if (pattern == null && name == null) {
-            throw SimulateCommand.invalid("--sample and --timings need --pairs.");
+            throw invalid("--sample and --timings need --pairs.");
         }
         for (CommandLine.Model.OptionSpec option : command.getParseResult().matchedOptions()) {
             String given = option.longestName();
             if (!SHARED.contains(given) && !(name == null ? OF_MATRIX.contains(given) : given.equals("--pair"))) {
-                throw SimulateCommand.invalid(
+                throw invalid(
                         given + " cannot be combined with " + (name == null ? "--pairs." : "--pair."));
             }
         }
         if (poolFile != null && preset != null) {
-            throw SimulateCommand.invalid("Give --timings or --pool, not both.");
+            throw invalid("Give --timings or --pool, not both.");
         }
         if (threads < 1 || sample != null && sample < 1) {
-            throw SimulateCommand.invalid("Give at least one pair and one thread.");
+            throw invalid("Give at least one pair and one thread.");
         }
     }
 }

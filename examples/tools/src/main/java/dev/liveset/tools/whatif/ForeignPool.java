@@ -1,7 +1,7 @@
 package dev.liveset.tools.whatif;
 
-import dev.liveset.LivesetException;
-import dev.liveset.LivesetException.Code;
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.daemon.support.TextTable;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
@@ -302,10 +302,6 @@ final class ForeignPool {
         }
         taken.put(free, 1);
         return free;
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(Code.INVALID_CONFIG, sentence);
     }
 
     /** Capacity is rounded down, because underestimating it is safe. */

@@ -1,5 +1,7 @@
 package dev.liveset.daemon.xhad.poolhost;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.agent.HealthSettings;
 import java.nio.file.Files;
@@ -40,9 +42,5 @@ final class HealthOptions {
                 restart == null ? null : restart.toAbsolutePath(),
                 times.timeout(),
                 times.restartTimeout());
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 }
