@@ -9,7 +9,6 @@ final class Warnings {
     static final int SHOWN = 3;
 
     private final List<String> sentences = new ArrayList<>();
-    private int told;
     private boolean incomplete;
 
     void add(String sentence) {
@@ -28,12 +27,5 @@ final class Warnings {
 
     List<String> sentences() {
         return List.copyOf(sentences);
-    }
-
-    /** The warnings added since the last call. */
-    List<String> news() {
-        List<String> news = List.copyOf(sentences.subList(told, sentences.size()));
-        told = sentences.size();
-        return news;
     }
 }

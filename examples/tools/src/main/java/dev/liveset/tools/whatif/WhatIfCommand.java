@@ -2,7 +2,6 @@ package dev.liveset.tools.whatif;
 
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.daemon.support.Terminal;
 import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.PlannerLimits;
 import dev.liveset.failover.PlannerPool;
@@ -15,7 +14,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,25 +45,11 @@ public final class WhatIfCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @ArgGroup(multiplicity = "1")
-    private Input input;
-
-    /** One pool, or a file of them. */
-    private static final class Input {
-        @Parameters(
-                paramLabel = "INVENTORY",
-                arity = "1..*",
-                description =
-                        "The inventory of one pool, or another tool's lists of hosts and VMs; - is standard input.")
-        private List<Path> inventory;
-
-        @Option(
-                names = "--batch",
-                paramLabel = "FILE",
-                description = "Pools, one JSON object per line (id, hosts, free_mib, vm_mib, vm_host,"
-                        + " bad_sets); prints CSV. -1 means that the VMs do not fit even now.")
-        private Path batch;
-    }
+    @Parameters(
+            paramLabel = "INVENTORY",
+            arity = "1..*",
+            description = "The inventory of one pool, or another tool's lists of hosts and VMs; - is standard input.")
+    private List<Path> inventory;
 
     @Option(
             names = "--change",
@@ -130,24 +114,13 @@ public final class WhatIfCommand implements Callable<Integer> {
         boolean refused = false;
         try (Progress progress = Progress.onTerminal(err)) {
             progress.begin("Reading");
-            if (input.batch != null) {
-                List<String> pools = InventoryFile.pools(input.batch);
-                progress.end();
-                warn();
-                if (!Terminal.shows(Terminal.OUTPUT)) {
-                    progress.begin("Planning"); // Else the lines show it.
-                }
-                tolerated = new Batch(planner, out, cautions).answer(input.batch.toString(), pools);
-                progress.end();
-                warn();
-            } else {
-                PlannerPool pool = InventoryFile.read(input.inventory, cluster, cautions);
+                PlannerPool pool = InventoryFile.read(inventory, cluster, cautions);
                 if (pool.vmCount() == 0 && changes.isEmpty()) {
                     cautions.addIncomplete(
                             "The inventory has hosts but no VMs, so the result says nothing about your VMs. Give the list of VMs too.");
                 }
                 progress.end();
-                warn();
+                cautions.sentences().forEach(sentence -> err.println(PlainText.of("Caution: " + sentence)));
                 progress.begin("Planning");
                 FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
                 List<ChangeResult> asked = List.of();
@@ -176,7 +149,6 @@ public final class WhatIfCommand implements Callable<Integer> {
                     err.println("The loss of a rack cannot be tolerated.");
                     refused = true;
                 }
-            }
         } catch (InputLimit.ExceededException e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG, "A pool is too large: " + e.getMessage(), e);
@@ -208,25 +180,7 @@ public final class WhatIfCommand implements Callable<Integer> {
         return racks.survives();
     }
 
-    private void warn() {
-        PrintWriter err = spec.commandLine().getErr();
-        cautions.news().forEach(sentence -> err.println(PlainText.of("Caution: " + sentence)));
-    }
-
     private void refuseWhatHasNoEffect() {
-        if (input.batch != null && (json != null || picture != null || cluster != null)) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "--batch prints CSV; give an INVENTORY with --json, --picture or --cluster.");
-        }
-        if (input.batch != null && failOnRack) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG, "Give an INVENTORY with --fail-on-rack, not --batch.");
-        }
-        if (input.batch != null && !changes.isEmpty()) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG, "Give an INVENTORY with --change, not --batch.");
-        }
         if (target != null && (target < 0 || changes.isEmpty())) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG, "Give --target 0 or more, and at least one --change.");
