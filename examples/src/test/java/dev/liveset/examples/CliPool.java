@@ -16,7 +16,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,8 +26,10 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Real daemons on this machine, without libvirt. A test types into a shell, as an operator would, or lets the pool
- * {@link #form} hosts whose processes it controls. */
+/**
+ * Real hosts on this machine. A test types into a shell, as an operator would, lets the pool {@link #form} hosts whose
+ * processes it controls, or has it {@link #follow} hosts that take their commands on standard input.
+ */
 public final class CliPool {
     /** Below the ports that the kernel hands out, so that none is taken while its host is down. */
     private static final int HEARTBEAT_PORT = 21994;
@@ -48,8 +52,9 @@ public final class CliPool {
     /** The hosts that {@link #form} has made. */
     public final List<LocalHost> hosts = new ArrayList<>();
 
-    private final Path directory;
+    public final Path directory;
     private final List<String> shell;
+    private final Map<String, ToolProcess> followed = new LinkedHashMap<>();
 
     public record Answer(int code, String text) {}
 
@@ -107,6 +112,20 @@ public final class CliPool {
         done("liveset ha on --state-dir alpha");
     }
 
+    /** Adds a process to the {@link #logs}, and kills it at the {@link #end}. It replaces and kills one of the same name. */
+    public ToolProcess follow(String name, ToolProcess process) {
+        ToolProcess former = followed.put(name, process);
+        if (former != null) {
+            former.close();
+        }
+        return process;
+    }
+
+    /** The process that is followed under this name, or null. */
+    public ToolProcess process(String name) {
+        return followed.get(name);
+    }
+
     /** Connects to the first of the {@link #hosts}. */
     public PoolClient client() {
         return PoolClient.connect(hosts.get(0).directory);
@@ -145,16 +164,21 @@ public final class CliPool {
 
     /** Waits until there is nothing to complain of, which null stands for. */
     public void await(Callable<String> complaint) throws Exception {
-        await(PATIENCE_SECONDS, complaint);
+        await(POLL, complaint);
     }
 
-    private void await(long seconds, Callable<String> complaint) throws Exception {
+    /** The same, for a test that measures the time and so must look more often. */
+    public void await(Duration poll, Callable<String> complaint) throws Exception {
+        await(PATIENCE_SECONDS, poll, complaint);
+    }
+
+    private void await(long seconds, Duration poll, Callable<String> complaint) throws Exception {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         for (String now = complaint.call(); now != null; now = complaint.call()) {
             if (System.nanoTime() - limit > 0) {
                 throw new AssertionError("After " + seconds + " s: " + now + logs());
             }
-            watch(POLL);
+            watch(poll);
         }
         watch(Duration.ZERO);
     }
@@ -162,7 +186,7 @@ public final class CliPool {
     /** Waits for up to five minutes, which hundreds of VMs on a busy machine may need. */
     public void awaitView(String what, Predicate<PoolView> condition) throws Exception {
         try (PoolClient client = client()) {
-            await(300, () -> condition.test(client.view().get()) ? null : "not so: " + what + "\n");
+            await(300, POLL, () -> condition.test(client.view().get()) ? null : "not so: " + what + "\n");
         }
     }
 
@@ -210,11 +234,14 @@ public final class CliPool {
     }
 
     public String logs() throws Exception {
-        return type("tail -n 30 *.log */*.log").text();
+        StringBuilder logs = new StringBuilder(type("tail -n 30 *.log */*.log").text());
+        followed.forEach((name, process) -> logs.append("\n==> " + name + " <==\n" + process.output()));
+        return logs.toString();
     }
 
     /** Kills the hosts whose ids stand in files {@code NAME.pid}, and waits for their VMs, which still write meanwhile. */
     public void end() throws Exception {
+        followed.values().forEach(ToolProcess::close);
         for (LocalHost host : hosts) {
             host.powerOff();
         }

@@ -10,6 +10,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig.Mode;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.formats.PoolCodec;
+import dev.liveset.examples.CliPool;
 import dev.liveset.examples.LiveFiles;
 import dev.liveset.examples.ToolProcess;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
@@ -24,11 +25,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,11 +47,23 @@ class FaultListIT {
     private static final int XHAD_BYTES = 744;
     private static final int CHECKED_SECONDS = 60;
     private static final int SEQUENCE = 12;
+    private static final Duration POLL = Duration.ofMillis(10);
 
     @TempDir
     Path directory;
 
     private PoolHosts pool;
+    private CliPool shell;
+
+    @BeforeEach
+    void prepare() throws Exception {
+        shell = new CliPool(directory);
+    }
+
+    @AfterEach
+    void endTheHosts() throws Exception {
+        shell.end();
+    }
 
     /** A heartbeat of host 1 as it would be, but for what the forger changes. */
     private ByteBuffer forged(PoolKeys keys, Consumer<HeartbeatMessage> lie) {
@@ -102,13 +118,10 @@ class FaultListIT {
     private void refused(String reason, String from, ByteBuffer packet, int length) throws Exception {
         long before = counted(reason);
         send(from, packet, length);
-        long limit = System.nanoTime() + CHECKED_SECONDS * 1_000_000_000L;
-        while (counted(reason) == before) {
+        shell.await(POLL, () -> {
             assertTrue(pool.host(0).alive(), pool.host(0)::output);
-            assertTrue(
-                    System.nanoTime() < limit,
-                    () -> "was not counted as " + reason + "\n" + pool.host(0).output());
-        }
+            return counted(reason) == before ? "was not counted as " + reason + "\n" : null;
+        });
     }
 
     /** Neither host has said anything new but answers since the marks. */
@@ -125,160 +138,137 @@ class FaultListIT {
 
     @Test
     void shouldRefuseEveryForgedOrMalformedDatagramByName() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.84", 2, "1/5/1/5/10/10", Mode.INTEROP)) {
-            pool = hosts.format(PoolKeys.none()).with("--watchdog", "none");
-            pool.startAll();
-            pool.await("ONLINE liveset=11 hb=11 sf=11", 0, 1);
-            int[] marks = pool.marks();
-            String member = pool.address(1);
-            PoolKeys none = PoolKeys.none();
-            ByteBuffer good = forged(none, message -> {});
+        pool = new PoolHosts(shell, "127.0.84", 2, "1/5/1/5/10/10", Mode.INTEROP)
+                .format(PoolKeys.none())
+                .with("--watchdog", "none");
+        pool.startAll();
+        pool.await("ONLINE liveset=11 hb=11 sf=11", 0, 1);
+        int[] marks = pool.marks();
+        String member = pool.address(1);
+        PoolKeys none = PoolKeys.none();
+        ByteBuffer good = forged(none, message -> {});
 
-            // An address that is no member's: not even a well-made packet.
-            for (ByteBuffer lie : lies(none)) {
-                refused("packets_WRONG_SOURCE", "127.0.84.99", lie, PoolCodec.PACKET_BYTES);
-                refused("packets_WRONG_SOURCE", "127.0.84.99", lie, XHAD_BYTES);
-            }
-            // A member's address: an unsigned packet of a host that signs is not its own.
-            for (ByteBuffer lie : lies(none)) {
-                refused("packets_STALE", member, lie, XHAD_BYTES);
-            }
-            for (int index : new int[] {2, 3, 63, 64, 65, 255, 256, 65_536, Integer.MAX_VALUE, -1, Integer.MIN_VALUE}) {
-                refused(
-                        "packets_WRONG_INDEX",
-                        member,
-                        good.duplicate().order(ByteOrder.LITTLE_ENDIAN).putInt(80, index),
-                        744);
-            }
-            good.putInt(80, 0);
-            refused("packets_WRONG_ID", member, good, XHAD_BYTES);
-            good.put(48, PoolHosts.id(0).replace("-", "").getBytes(StandardCharsets.US_ASCII));
-            refused("packets_OWN_PACKET", member, good, XHAD_BYTES);
-            refused(
-                    "packets_WRONG_GENERATION",
-                    member,
-                    forged(none, message -> {}).put(16, (byte) '9'),
-                    XHAD_BYTES);
-            refused(
-                    "packets_WRONG_SIGNATURE",
-                    member,
-                    forged(none, message -> {}).putInt(12, 745),
-                    XHAD_BYTES);
-            refused(
-                    "packets_WRONG_SIGNATURE",
-                    member,
-                    forged(none, message -> {}).putInt(0, 0),
-                    XHAD_BYTES);
-            refused("packets_OUT_OF_RANGE", member, forged(none, message -> {}).putInt(632, 12), XHAD_BYTES);
-            refused("packets_OUT_OF_RANGE", member, forged(none, message -> {}).put(740, (byte) 2), XHAD_BYTES);
-            refused(
-                    "packets_CORRUPT",
-                    member,
-                    forged(none, message -> {}).put(636, (byte) 'x'),
-                    PoolCodec.PACKET_BYTES);
-            for (int length : new int[] {0, 1, 12, 743, 745, 800, 839, 841, 1_400, 60_000}) {
-                refused("packets_WRONG_SIZE", member, forged(none, message -> {}), length);
-            }
-            nothingHappened(marks);
+        // An address that is no member's: not even a well-made packet.
+        for (ByteBuffer lie : lies(none)) {
+            refused("packets_WRONG_SOURCE", "127.0.84.99", lie, PoolCodec.PACKET_BYTES);
+            refused("packets_WRONG_SOURCE", "127.0.84.99", lie, XHAD_BYTES);
         }
+        // A member's address: an unsigned packet of a host that signs is not its own.
+        for (ByteBuffer lie : lies(none)) {
+            refused("packets_STALE", member, lie, XHAD_BYTES);
+        }
+        for (int index : new int[] {2, 3, 63, 64, 65, 255, 256, 65_536, Integer.MAX_VALUE, -1, Integer.MIN_VALUE}) {
+            refused(
+                    "packets_WRONG_INDEX",
+                    member,
+                    good.duplicate().order(ByteOrder.LITTLE_ENDIAN).putInt(80, index),
+                    744);
+        }
+        good.putInt(80, 0);
+        refused("packets_WRONG_ID", member, good, XHAD_BYTES);
+        good.put(48, PoolHosts.id(0).replace("-", "").getBytes(StandardCharsets.US_ASCII));
+        refused("packets_OWN_PACKET", member, good, XHAD_BYTES);
+        refused("packets_WRONG_GENERATION", member, forged(none, message -> {}).put(16, (byte) '9'), XHAD_BYTES);
+        refused("packets_WRONG_SIGNATURE", member, forged(none, message -> {}).putInt(12, 745), XHAD_BYTES);
+        refused("packets_WRONG_SIGNATURE", member, forged(none, message -> {}).putInt(0, 0), XHAD_BYTES);
+        refused("packets_OUT_OF_RANGE", member, forged(none, message -> {}).putInt(632, 12), XHAD_BYTES);
+        refused("packets_OUT_OF_RANGE", member, forged(none, message -> {}).put(740, (byte) 2), XHAD_BYTES);
+        refused("packets_CORRUPT", member, forged(none, message -> {}).put(636, (byte) 'x'), PoolCodec.PACKET_BYTES);
+        for (int length : new int[] {0, 1, 12, 743, 745, 800, 839, 841, 1_400, 60_000}) {
+            refused("packets_WRONG_SIZE", member, forged(none, message -> {}), length);
+        }
+        nothingHappened(marks);
     }
 
     @Test
     void shouldRefuseEveryForgedDatagramInAStrictPoolWithAKey() throws Exception {
         Path keyFile = Files.writeString(directory.resolve("key"), "5ec7e7".repeat(8) + "\n");
         Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.85", 2, "1/5/1/5/10/10", Mode.STRICT)) {
-            pool = hosts.format(PoolKeys.read(keyFile)).with("--watchdog", "none", "--key-file", keyFile.toString());
-            pool.startAll();
-            pool.await("ONLINE liveset=11 hb=11 sf=11", 0, 1);
-            int[] marks = pool.marks();
-            PoolKeys stolenNot =
-                    PoolKeys.of("another secret, just as long as that one".getBytes(StandardCharsets.US_ASCII));
-            for (PoolKeys keys : List.of(PoolKeys.none(), stolenNot)) {
-                for (ByteBuffer lie : lies(keys)) {
-                    refused("packets_UNTRUSTED", pool.address(1), lie, PoolCodec.PACKET_BYTES);
-                    refused("packets_UNTRUSTED", pool.address(1), lie, XHAD_BYTES);
-                }
+        pool = new PoolHosts(shell, "127.0.85", 2, "1/5/1/5/10/10", Mode.STRICT)
+                .format(PoolKeys.read(keyFile))
+                .with("--watchdog", "none", "--key-file", keyFile.toString());
+        pool.startAll();
+        pool.await("ONLINE liveset=11 hb=11 sf=11", 0, 1);
+        int[] marks = pool.marks();
+        PoolKeys stolenNot =
+                PoolKeys.of("another secret, just as long as that one".getBytes(StandardCharsets.US_ASCII));
+        for (PoolKeys keys : List.of(PoolKeys.none(), stolenNot)) {
+            for (ByteBuffer lie : lies(keys)) {
+                refused("packets_UNTRUSTED", pool.address(1), lie, PoolCodec.PACKET_BYTES);
+                refused("packets_UNTRUSTED", pool.address(1), lie, XHAD_BYTES);
             }
-            nothingHappened(marks);
         }
+        nothingHappened(marks);
     }
 
     @Test
     void shouldLiveWithTheZeroedSectionOfADeadHost() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.86", 3, "1/5/1/5/10/10", Mode.INTEROP)) {
-            pool = hosts.format(PoolKeys.none()).with("--watchdog", "none");
-            pool.startAll();
-            pool.await("ONLINE liveset=111 hb=111 sf=111", 0, 1, 2);
-            pool.host(2).signal("KILL");
-            pool.await("ONLINE liveset=110", 0, 1);
-            int[] marks = pool.marks();
-            try (RandomAccessFile disk = new RandomAccessFile(pool.statefile.toFile(), "rw")) {
-                disk.seek(4096 * 3);
-                disk.write(new byte[4096]);
-            }
-            awaitText(0, "<sections_CORRUPT>1</sections_CORRUPT>");
-            awaitText(1, "<sections_CORRUPT>1</sections_CORRUPT>");
-            nothingHappened(new int[] {marks[0], marks[1]});
-            assertTrue(String.join("", pool.query(0)).contains("<statefile_access>TRUE"));
+        pool = new PoolHosts(shell, "127.0.86", 3, "1/5/1/5/10/10", Mode.INTEROP)
+                .format(PoolKeys.none())
+                .with("--watchdog", "none");
+        pool.startAll();
+        pool.await("ONLINE liveset=111 hb=111 sf=111", 0, 1, 2);
+        pool.host(2).signal("KILL");
+        pool.await("ONLINE liveset=110", 0, 1);
+        int[] marks = pool.marks();
+        try (RandomAccessFile disk = new RandomAccessFile(pool.statefile.toFile(), "rw")) {
+            disk.seek(4096 * 3);
+            disk.write(new byte[4096]);
         }
+        awaitText(0, "<sections_CORRUPT>1</sections_CORRUPT>");
+        awaitText(1, "<sections_CORRUPT>1</sections_CORRUPT>");
+        nothingHappened(new int[] {marks[0], marks[1]});
+        assertTrue(String.join("", pool.query(0)).contains("<statefile_access>TRUE"));
     }
 
     /** An error for each read, not a loop. Nobody has the statefile any more, so rule 2 lets the hosts live. */
     @Test
     void shouldLiveWithATruncatedStatefileAndNotStartOnOne() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.90", 2, "1/5/1/5/10/10", Mode.INTEROP)) {
-            pool = hosts.format(PoolKeys.none()).with("--watchdog", "none");
-            pool.startAll();
-            pool.await("ONLINE liveset=11 hb=11 sf=11", 0, 1);
-            try (RandomAccessFile disk = new RandomAccessFile(pool.statefile.toFile(), "rw")) {
-                disk.setLength(4096);
-            }
-            awaitText(0, "<statefile_lost>TRUE</statefile_lost>");
-            awaitText(1, "<statefile_lost>TRUE</statefile_lost>");
-            assertTrue(String.join("", pool.query(0)).contains("<status>Online</status>"));
-
-            pool.host(1).order("stop");
-            pool.host(1).close();
-            pool.start(1);
-            assertEquals(1, pool.host(1).awaitExit(CHECKED_SECONDS), pool.host(1)::output);
-            pool.await("code=CANNOT_ACCESS_STATEFILE", 1);
+        pool = new PoolHosts(shell, "127.0.90", 2, "1/5/1/5/10/10", Mode.INTEROP)
+                .format(PoolKeys.none())
+                .with("--watchdog", "none");
+        pool.startAll();
+        pool.await("ONLINE liveset=11 hb=11 sf=11", 0, 1);
+        try (RandomAccessFile disk = new RandomAccessFile(pool.statefile.toFile(), "rw")) {
+            disk.setLength(4096);
         }
+        awaitText(0, "<statefile_lost>TRUE</statefile_lost>");
+        awaitText(1, "<statefile_lost>TRUE</statefile_lost>");
+        assertTrue(String.join("", pool.query(0)).contains("<status>Online</status>"));
+
+        pool.host(1).order("stop");
+        pool.host(1).close();
+        pool.start(1);
+        assertEquals(1, pool.host(1).awaitExit(CHECKED_SECONDS), pool.host(1)::output);
+        pool.await("code=CANNOT_ACCESS_STATEFILE", 1);
     }
 
     private void awaitText(int host, String text) throws Exception {
-        long limit = System.nanoTime() + CHECKED_SECONDS * 1_000_000_000L;
-        while (!String.join("", pool.query(host)).contains(text)) {
-            assertTrue(
-                    System.nanoTime() < limit,
-                    () -> text + " never came\n" + pool.host(host).output());
-        }
+        shell.await(POLL, () -> String.join("", pool.query(host)).contains(text) ? null : text + " never came\n");
     }
 
     @Test
     void shouldNotSayOnlineWhileItStops() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.87", 1, "1/5/1/5/10/10", Mode.STRICT)) {
-            pool = hosts.format(PoolKeys.none()).with("--watchdog", "none");
-            pool.startAll();
-            pool.await("ONLINE liveset=1 hb=1 sf=1", 0);
-            int mark = pool.host(0).lineCount();
-            pool.host(0).order("stop");
-            for (int i = 0; i < 200; i++) {
-                pool.host(0).order("query");
-            }
-            assertEquals(0, pool.host(0).awaitExit(CHECKED_SECONDS), pool.host(0)::output);
-            List<String> after = pool.host(0).lines().subList(mark, pool.host(0).lineCount());
-            assertFalse(
-                    after.stream().anyMatch(line -> line.contains("Online") || line.contains(" ONLINE ")),
-                    after::toString);
-            assertTrue(after.get(after.size() - 1).endsWith("code=SUCCESS"), after::toString);
+        pool = new PoolHosts(shell, "127.0.87", 1, "1/5/1/5/10/10", Mode.STRICT)
+                .format(PoolKeys.none())
+                .with("--watchdog", "none");
+        pool.startAll();
+        pool.await("ONLINE liveset=1 hb=1 sf=1", 0);
+        int mark = pool.host(0).lineCount();
+        pool.host(0).order("stop");
+        for (int i = 0; i < 200; i++) {
+            pool.host(0).order("query");
         }
+        assertEquals(0, pool.host(0).awaitExit(CHECKED_SECONDS), pool.host(0)::output);
+        List<String> after = pool.host(0).lines().subList(mark, pool.host(0).lineCount());
+        assertFalse(
+                after.stream().anyMatch(line -> line.contains("Online") || line.contains(" ONLINE ")), after::toString);
+        assertTrue(after.get(after.size() - 1).endsWith("code=SUCCESS"), after::toString);
     }
 
     @Test
     void shouldRefuseANonsenseConfigurationInOneSentence() throws Exception {
-        assertThrows(
-                LivesetException.class, () -> new PoolHosts(directory, "127.0.88", 2, "1/-5/1/5/10/10", Mode.STRICT));
+        assertThrows(LivesetException.class, () -> new PoolHosts(shell, "127.0.88", 2, "1/-5/1/5/10/10", Mode.STRICT));
         try (ToolProcess host = ToolProcess.start(
                 "pool-host", "--config", directory.resolve("xhad0.conf").toString())) {
             assertEquals(1, host.awaitExit(CHECKED_SECONDS), host::output);
@@ -291,13 +281,12 @@ class FaultListIT {
     /** Who follows the lines learns of an end before there is anything to run; the sentence is in an operator's words. */
     @Test
     void shouldSayStoppedForEveryFileThatCannotBeUsed() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.91", 1, "1/5/1/5/10/10", Mode.STRICT)) {
-            String conf = hosts.conf(0).toString();
-            String none = directory.resolve("none").toString();
-            refusedAtOnce("is not a program", "--config", conf, "--health-check", none);
-            refusedAtOnce("there is no such file", "--config", conf, "--key-file", none);
-            refusedAtOnce("there is no such file", "--config", none);
-        }
+        PoolHosts hosts = new PoolHosts(shell, "127.0.91", 1, "1/5/1/5/10/10", Mode.STRICT);
+        String conf = hosts.conf(0).toString();
+        String none = directory.resolve("none").toString();
+        refusedAtOnce("is not a program", "--config", conf, "--health-check", none);
+        refusedAtOnce("there is no such file", "--config", conf, "--key-file", none);
+        refusedAtOnce("there is no such file", "--config", none);
     }
 
     private static void refusedAtOnce(String sentence, String... options) throws Exception {
@@ -315,17 +304,17 @@ class FaultListIT {
     /** A first write with the number that stands on the disk would be no sign of life to others, and a cycle lost. */
     @Test
     void shouldNotRepeatTheSequenceOnTheDiskWithItsFirstWrite() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.92", 1, "1/5/1/5/10/10", Mode.INTEROP)) {
-            pool = hosts.format(PoolKeys.none()).with("--watchdog", "none");
-            pool.startAll();
-            pool.await("ONLINE liveset=1 hb=1 sf=1", 0);
-            sectionUntil(section -> section.getInt(SEQUENCE) > 2);
-            pool.host(0).close();
-            ByteBuffer before = sectionUntil(section -> true);
-            pool.start(0);
-            ByteBuffer after = sectionUntil(section -> !section.equals(before));
-            assertEquals(before.getInt(SEQUENCE) + 1, after.getInt(SEQUENCE));
-        }
+        pool = new PoolHosts(shell, "127.0.92", 1, "1/5/1/5/10/10", Mode.INTEROP)
+                .format(PoolKeys.none())
+                .with("--watchdog", "none");
+        pool.startAll();
+        pool.await("ONLINE liveset=1 hb=1 sf=1", 0);
+        sectionUntil(section -> section.getInt(SEQUENCE) > 2);
+        pool.host(0).close();
+        ByteBuffer before = sectionUntil(section -> true);
+        pool.start(0);
+        ByteBuffer after = sectionUntil(section -> !section.equals(before));
+        assertEquals(before.getInt(SEQUENCE) + 1, after.getInt(SEQUENCE));
     }
 
     /** Host 0's section as soon as it is so; looked at much more often than a host writes. */
@@ -350,26 +339,26 @@ class FaultListIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     void shouldOfferALocalUserNoDoor() throws Exception {
-        try (PoolHosts hosts = new PoolHosts(directory, "127.0.89", 1, "1/5/1/5/10/10", Mode.STRICT)) {
-            pool = hosts.format(PoolKeys.none()).with("--watchdog", "none");
-            pool.startAll();
-            pool.await("ONLINE liveset=1 hb=1 sf=1", 0);
-            Path process = Path.of("/proc", Long.toString(pool.host(0).pid()));
-            int udp = 0;
-            try (Stream<Path> open = Files.list(process.resolve("fd"))) {
-                for (Path fd : open.toList()) {
-                    String target = LiveFiles.target(fd);
-                    if (target.startsWith("socket:[")) {
-                        String inode = target.replaceAll("[^0-9]", "");
-                        assertFalse(listens(process.resolve("net/unix"), inode), target);
-                        assertFalse(listens(process.resolve("net/tcp"), inode), target);
-                        assertFalse(listens(process.resolve("net/tcp6"), inode), target);
-                        udp++;
-                    }
+        pool = new PoolHosts(shell, "127.0.89", 1, "1/5/1/5/10/10", Mode.STRICT)
+                .format(PoolKeys.none())
+                .with("--watchdog", "none");
+        pool.startAll();
+        pool.await("ONLINE liveset=1 hb=1 sf=1", 0);
+        Path process = Path.of("/proc", Long.toString(pool.host(0).pid()));
+        int udp = 0;
+        try (Stream<Path> open = Files.list(process.resolve("fd"))) {
+            for (Path fd : open.toList()) {
+                String target = LiveFiles.target(fd);
+                if (target.startsWith("socket:[")) {
+                    String inode = target.replaceAll("[^0-9]", "");
+                    assertFalse(listens(process.resolve("net/unix"), inode), target);
+                    assertFalse(listens(process.resolve("net/tcp"), inode), target);
+                    assertFalse(listens(process.resolve("net/tcp6"), inode), target);
+                    udp++;
                 }
             }
-            assertTrue(udp >= 1, "the heartbeat's socket at least");
         }
+        assertTrue(udp >= 1, "the heartbeat's socket at least");
     }
 
     /** Whether the table of the kernel has it as one that others can connect to. */

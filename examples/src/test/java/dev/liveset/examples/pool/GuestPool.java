@@ -8,26 +8,26 @@ import dev.liveset.examples.ToolProcess;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Hosts h1, h2 and so on, with the settings that {@code pool create} chooses. Each is a machine of the lab, with its own
- * libvirtd and {@code /run}. The guest starts on the master.
+ * libvirtd and {@code /run}, and a process of the {@link CliPool}. The guest starts on the master.
  */
 final class GuestPool {
     private static final int SECONDS = 120;
-    private static final long POLL_NANOS = 50_000_000;
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private final Path directory;
     private final CliPool shell;
     private final List<ToolProcess> hosts = new ArrayList<>();
-    private final List<ToolProcess> readers = new ArrayList<>();
     private ToolProcess master;
 
     /** Leaves the guest's image in {@code guest.raw}. Skips the test without root or libvirt. */
@@ -73,11 +73,10 @@ final class GuestPool {
                     sed "s,/h1/,/$0/," pool.conf >$0.conf
                     exec ./liveset host --config $0.conf --in-lab --boot-id %s
                     """.formatted(directory, attach, create, id);
-            hosts.add(ToolProcess.of(
-                    "sh", directory + "/machine.sh", directory + "/" + name, name, id, "bash", "-ec", script, name));
+            hosts.add(shell.follow(name, ToolProcess.of(                    "sh", directory + "/machine.sh", directory + "/" + name, name, id, "bash", "-ec", script, name)));
         }
         await(() -> hosts.stream().allMatch(host -> host.output().matches("(?s).*master h.*")));
-        master = hosts.get(Integer.parseInt(output().replaceFirst("(?s).*master h(.).*", "$1")) - 1);
+        master = shell.process(hosts.get(size - 1).output().replaceFirst("(?s).*master (h.).*", "$1"));
         order("ha on");
     }
 
@@ -110,8 +109,7 @@ final class GuestPool {
                 """.formatted(name, id, source));
         order("vm add " + name);
         order("vm start " + name + " h" + (hosts.indexOf(master) + 1));
-        Guest guest = new Guest(ToolProcess.of("qemu-io", "-r", "-U", "-f", "raw", "-t", "none", image));
-        readers.add(guest.reader());
+        Guest guest = new Guest(shell.follow(name, ToolProcess.of("qemu-io", "-r", "-U", "-f", "raw", "-t", "none", image)));
         await(() -> guest.boots() == 1);
         return guest;
     }
@@ -152,30 +150,12 @@ final class GuestPool {
                 .anyMatch(line -> line.endsWith(" " + vm + " started"));
     }
 
-    interface Condition {
-        boolean holds() throws InterruptedException;
-    }
-
     /** Fails as soon as a host other than the first master has been reset. */
-    void await(Condition condition) throws InterruptedException {
-        long began = System.nanoTime();
-        while (!condition.holds()) {
-            assertTrue(
-                    System.nanoTime() - began < SECONDS * 1e9
-                            && hosts.stream().allMatch(host -> host == master || host.alive()),
-                    this::output);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
-    String output() {
-        return hosts.stream().map(ToolProcess::output).collect(Collectors.joining("\n\n"));
-    }
-
-    void end() throws Exception {
-        readers.forEach(ToolProcess::close);
-        hosts.forEach(ToolProcess::close);
-        shell.end();
+    void await(Callable<Boolean> condition) throws Exception {
+        shell.await(POLL, () -> {
+            hosts.forEach(host -> assertTrue(host == master || host.alive(), host::output));
+            return condition.call() ? null : "the pool has not got that far\n";
+        });
     }
 
     /** The counters on the disk of {@code guest.s}. */

@@ -4,6 +4,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.xhad.XhadConf;
+import dev.liveset.examples.CliPool;
 import dev.liveset.examples.ToolProcess;
 import dev.liveset.runtime.FileStatefileVdi;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A pool of {@code pool-host} processes on this machine, each with its xhad.conf and an address of the loopback. */
-final class PoolHosts implements AutoCloseable {
+/** The {@code pool-host} processes of a {@link CliPool}, each with its xhad.conf and an address of the loopback. */
+final class PoolHosts {
     private static final long PATIENCE_SECONDS = 90; // Machines can be slow; nothing here is about speed.
 
     final Path statefile;
@@ -25,16 +26,18 @@ final class PoolHosts implements AutoCloseable {
     private final Path directory;
     private final String network;
     private final List<String> options = new ArrayList<>();
-    private final ToolProcess[] hosts;
+    private final CliPool shell;
+    private final int count;
 
     /**
      * @param network first three numbers of the addresses, another one for every test
      * @param parameters t1/T1/t2/T2/Wh/Ws in seconds
      */
-    PoolHosts(Path directory, String network, int count, String parameters, PoolConfig.Mode mode) throws IOException {
-        this.directory = directory;
+    PoolHosts(CliPool shell, String network, int count, String parameters, PoolConfig.Mode mode) throws IOException {
+        this.shell = shell;
+        directory = shell.directory;
         this.network = network;
-        hosts = new ToolProcess[count];
+        this.count = count;
         statefile = directory.resolve("statefile.img");
         try (DatagramSocket probe = new DatagramSocket(0, InetAddress.getByName(address(0)))) {
             port = probe.getLocalPort();
@@ -80,46 +83,45 @@ final class PoolHosts implements AutoCloseable {
                 "--state-dir",
                 directory.resolve("state" + host).toString()));
         arguments.addAll(options);
-        hosts[host] = ToolProcess.start(arguments.toArray(new String[0]));
-        return hosts[host];
+        return shell.follow(address(host), ToolProcess.start(arguments.toArray(new String[0])));
     }
 
     void startAll() throws IOException {
-        for (int host = 0; host < hosts.length; host++) {
+        for (int host = 0; host < count; host++) {
             start(host);
         }
     }
 
     ToolProcess host(int host) {
-        return hosts[host];
+        return shell.process(address(host));
     }
 
     /** Waits until each of these hosts has said so in a line since {@code from}. */
     void await(String what, int[] from, int... which) throws InterruptedException {
         for (int host : which) {
-            hosts[host].awaitLine(from[host], line -> line.contains(what), PATIENCE_SECONDS);
+            host(host).awaitLine(from[host], line -> line.contains(what), PATIENCE_SECONDS);
         }
     }
 
     void await(String what, int... which) throws InterruptedException {
-        await(what, new int[hosts.length], which);
+        await(what, new int[count], which);
     }
 
     /** How many lines each host has written. */
     int[] marks() {
-        int[] marks = new int[hosts.length];
-        for (int host = 0; host < hosts.length; host++) {
-            marks[host] = hosts[host] == null ? 0 : hosts[host].lineCount();
+        int[] marks = new int[count];
+        for (int host = 0; host < count; host++) {
+            marks[host] = host(host) == null ? 0 : host(host).lineCount();
         }
         return marks;
     }
 
     /** What the host answers to {@code query}. */
     List<String> query(int host) throws InterruptedException {
-        int from = hosts[host].lineCount();
-        hosts[host].order("query");
-        hosts[host].awaitLine(from, line -> line.equals("</ha_liveset_info>"), PATIENCE_SECONDS);
-        List<String> lines = hosts[host].lines();
+        int from = host(host).lineCount();
+        host(host).order("query");
+        host(host).awaitLine(from, line -> line.equals("</ha_liveset_info>"), PATIENCE_SECONDS);
+        List<String> lines = host(host).lines();
         int begin = from;
         while (!lines.get(begin).startsWith("<?xml")) {
             begin++;
@@ -127,18 +129,9 @@ final class PoolHosts implements AutoCloseable {
         return lines.subList(begin, begin + lines.subList(begin, lines.size()).indexOf("</ha_liveset_info>") + 1);
     }
 
-    @Override
-    public void close() {
-        for (ToolProcess host : hosts) {
-            if (host != null) {
-                host.close();
-            }
-        }
-    }
-
     private String conf(int self, String[] parameters) {
         StringBuilder all = new StringBuilder();
-        for (int host = 0; host < hosts.length; host++) {
+        for (int host = 0; host < count; host++) {
             all.append("<host><HostID>").append(id(host)).append("</HostID><IPaddress>");
             all.append(address(host)).append("</IPaddress></host>\n");
         }

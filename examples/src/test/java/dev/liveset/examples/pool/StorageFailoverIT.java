@@ -59,8 +59,8 @@ class StorageFailoverIT {
     @AfterEach
     void end(TestInfo test) throws Exception {
         if (pool != null) {
-            String log = times + pool.output() + shell.type("tail -n 40 *.log").text();
-            pool.end();
+            String log = times + shell.logs();
+            shell.end();
             Path logs = Files.createDirectories(Path.of("target/storage-failover"));
             Files.writeString(logs.resolve(test.getTestMethod().orElseThrow().getName()), log);
         }

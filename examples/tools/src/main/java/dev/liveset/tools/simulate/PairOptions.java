@@ -89,8 +89,7 @@ final class PairOptions {
         for (CommandLine.Model.OptionSpec option : command.getParseResult().matchedOptions()) {
             String given = option.longestName();
             if (!SHARED.contains(given) && !(name == null ? OF_MATRIX.contains(given) : given.equals("--pair"))) {
-                throw invalid(
-                        given + " cannot be combined with " + (name == null ? "--pairs." : "--pair."));
+                throw invalid(given + " cannot be combined with " + (name == null ? "--pairs." : "--pair."));
             }
         }
         if (poolFile != null && preset != null) {

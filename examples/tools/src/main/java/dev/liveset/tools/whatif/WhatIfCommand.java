@@ -114,41 +114,41 @@ public final class WhatIfCommand implements Callable<Integer> {
         boolean refused = false;
         try (Progress progress = Progress.onTerminal(err)) {
             progress.begin("Reading");
-                PlannerPool pool = InventoryFile.read(inventory, cluster, cautions);
-                if (pool.vmCount() == 0 && changes.isEmpty()) {
-                    cautions.addIncomplete(
-                            "The inventory has hosts but no VMs, so the result says nothing about your VMs. Give the list of VMs too.");
-                }
+            PlannerPool pool = InventoryFile.read(inventory, cluster, cautions);
+            if (pool.vmCount() == 0 && changes.isEmpty()) {
+                cautions.addIncomplete(
+                        "The inventory has hosts but no VMs, so the result says nothing about your VMs. Give the list of VMs too.");
+            }
+            progress.end();
+            cautions.sentences().forEach(sentence -> err.println(PlainText.of("Caution: " + sentence)));
+            progress.begin("Planning");
+            FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
+            List<ChangeResult> asked = List.of();
+            if (!changes.isEmpty()) {
+                asked = ChangeResult.all(
+                        pool, changes, target == null ? ChangeResult.promised(promise) : target, limits);
                 progress.end();
-                cautions.sentences().forEach(sentence -> err.println(PlainText.of("Caution: " + sentence)));
+                say(out, asItIs(promise));
+                asked.forEach(one -> say(out, one.words()));
+                refused = asked.stream().anyMatch(one -> !one.admission().isAllowed());
+                pool = asked.get(asked.size() - 1).pool();
+                say(out, "After " + String.join(", ", changes) + ":");
                 progress.begin("Planning");
-                FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
-                List<ChangeResult> asked = List.of();
-                if (!changes.isEmpty()) {
-                    asked = ChangeResult.all(
-                            pool, changes, target == null ? ChangeResult.promised(promise) : target, limits);
-                    progress.end();
-                    say(out, asItIs(promise));
-                    asked.forEach(one -> say(out, one.words()));
-                    refused = asked.stream().anyMatch(one -> !one.admission().isAllowed());
-                    pool = asked.get(asked.size() - 1).pool();
-                    say(out, "After " + String.join(", ", changes) + ":");
-                    progress.begin("Planning");
-                    promise = planner.maxHostFailuresToTolerate(pool);
-                }
-                report(pool, promise, planner, asked, progress);
-                tolerated = promise.tolerate();
-                if (failBelow != null
-                        && failBelow > 0
-                        && tolerated >= failBelow
-                        && !Coverage.coversAny(pool, failBelow, planner)) {
-                    err.println("The guarantee covers no VM: none is protected and may run on enough other hosts.");
-                    refused = true;
-                }
-                if (failOnRack && !survivesRackLoss(planner.rackTolerance(pool))) {
-                    err.println("The loss of a rack cannot be tolerated.");
-                    refused = true;
-                }
+                promise = planner.maxHostFailuresToTolerate(pool);
+            }
+            report(pool, promise, planner, asked, progress);
+            tolerated = promise.tolerate();
+            if (failBelow != null
+                    && failBelow > 0
+                    && tolerated >= failBelow
+                    && !Coverage.coversAny(pool, failBelow, planner)) {
+                err.println("The guarantee covers no VM: none is protected and may run on enough other hosts.");
+                refused = true;
+            }
+            if (failOnRack && !survivesRackLoss(planner.rackTolerance(pool))) {
+                err.println("The loss of a rack cannot be tolerated.");
+                refused = true;
+            }
         } catch (InputLimit.ExceededException e) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG, "A pool is too large: " + e.getMessage(), e);
