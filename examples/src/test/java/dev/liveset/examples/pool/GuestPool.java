@@ -73,7 +73,18 @@ final class GuestPool {
                     sed "s,/h1/,/$0/," pool.conf >$0.conf
                     exec ./liveset host --config $0.conf --in-lab --boot-id %s
                     """.formatted(directory, attach, create, id);
-            hosts.add(shell.follow(name, ToolProcess.of(                    "sh", directory + "/machine.sh", directory + "/" + name, name, id, "bash", "-ec", script, name)));
+            hosts.add(shell.follow(
+                    name,
+                    ToolProcess.of(
+                            "sh",
+                            directory + "/machine.sh",
+                            directory + "/" + name,
+                            name,
+                            id,
+                            "bash",
+                            "-ec",
+                            script,
+                            name)));
         }
         await(() -> hosts.stream().allMatch(host -> host.output().matches("(?s).*master h.*")));
         master = shell.process(hosts.get(size - 1).output().replaceFirst("(?s).*master (h.).*", "$1"));
@@ -109,7 +120,8 @@ final class GuestPool {
                 """.formatted(name, id, source));
         order("vm add " + name);
         order("vm start " + name + " h" + (hosts.indexOf(master) + 1));
-        Guest guest = new Guest(shell.follow(name, ToolProcess.of("qemu-io", "-r", "-U", "-f", "raw", "-t", "none", image)));
+        Guest guest =
+                new Guest(shell.follow(name, ToolProcess.of("qemu-io", "-r", "-U", "-f", "raw", "-t", "none", image)));
         await(() -> guest.boots() == 1);
         return guest;
     }

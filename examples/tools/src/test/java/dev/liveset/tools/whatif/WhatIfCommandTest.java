@@ -70,7 +70,7 @@ class WhatIfCommandTest {
         assertTrue(report.contains("Host failures to tolerate: 1"), report);
         assertTrue(report.contains("Not counted: fixed cannot survive the loss of h3"), report);
         assertTrue(report.contains("To tolerate 2 host failures: "), report);
-        JsonValue answers = JsonReader.read("answers", 1, Files.readString(json));
+        JsonValue answers = JsonReader.read("answers", Files.readString(json));
         assertEquals(1, answers.object("answers").get("tolerate").number("tolerate", 0, 9));
         String html = Files.readString(picture);
         assertTrue(html.contains("db1"), "every VM is drawn");
@@ -125,7 +125,7 @@ class WhatIfCommandTest {
         if (expected.startsWith("x.csv")) {
             CsvInventory.read("x.csv", text, new Warnings());
         } else {
-            JsonInventory.read("x.json", JsonReader.read("x.json", 1, text), new Warnings());
+            JsonInventory.read("x.json", JsonReader.read("x.json", text), new Warnings());
         }
     }
 
@@ -199,7 +199,7 @@ class WhatIfCommandTest {
                 report.contains("add-vm big=25 MiB,a: refused; the pool could no longer tolerate the loss of b."),
                 report);
         assertTrue(report.contains("Host failures to tolerate: 0"), report);
-        JsonValue answers = JsonReader.read("answers", 1, Files.readString(json));
+        JsonValue answers = JsonReader.read("answers", Files.readString(json));
         List<JsonValue> changes = answers.object("answers").get("changes").list("changes");
         assertEquals(
                 List.of("still_promised", "breaks"),
@@ -240,10 +240,7 @@ class WhatIfCommandTest {
         String json = run(pool, "--json", "-", "--change", "unprotect ci");
         assertEquals(
                 1,
-                JsonReader.read("answer", 1, json)
-                        .object("answer")
-                        .get("tolerate")
-                        .number("tolerate", 0, 9));
+                JsonReader.read("answer", json).object("answer").get("tolerate").number("tolerate", 0, 9));
     }
 
     @Test
