@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +20,13 @@ class ProcessCareTest {
         int[] policy = {-1};
         Thread lane = new Thread(() -> {
             refused.set(ProcessCare.runFirst(1));
-            policy[0] = ProcessCare.policy();
+            policy[0] = policy();
         });
         lane.start();
         lane.join();
         assertEquals(refused.get().isEmpty() ? 2 : 0, policy[0]);
         refused.get().ifPresent(why -> assertTrue(why.contains("LimitRTPRIO=1"), why));
-        assertEquals(0, ProcessCare.policy());
+        assertEquals(0, policy());
         assertThrows(IllegalArgumentException.class, () -> ProcessCare.runFirst(0));
     }
 
@@ -70,5 +71,15 @@ class ProcessCareTest {
         long after = System.nanoTime();
         assertTrue(second >= first && second - first <= after - before);
         assertTrue(first >= before, "less than without suspensions");
+    }
+
+    /** The scheduling policy of the calling thread: 0 for normal, 2 for SCHED_RR. It is field 41 of {@code stat}. */
+    private static int policy() {
+        try {
+            String stat = Files.readString(Path.of("/proc/thread-self/stat"));
+            return Integer.parseInt(stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1)[41 - 3]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -109,8 +109,6 @@ public final class Libc {
 
     public static native int sched_setscheduler(int pid, int policy, long address);
 
-    public static native int sched_getscheduler(int pid);
-
     public static native int getpid();
 
     public static native int getpgid(int pid);
