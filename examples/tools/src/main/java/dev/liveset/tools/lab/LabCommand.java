@@ -238,8 +238,7 @@ public final class LabCommand implements Callable<Integer> {
             throw invalid("The port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
         }
         if (guests < 1 || guests > 50) {
-            throw invalid(
-                    "The number of guests must be from 1 to 50.");
+            throw invalid("The number of guests must be from 1 to 50.");
         }
         if (!all.containsAll(steps)) {
             throw invalid("The lab has the steps 1 to " + all.size() + ", not all of " + steps + ".");

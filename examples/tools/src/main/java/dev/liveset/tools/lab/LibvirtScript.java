@@ -37,8 +37,7 @@ final class LibvirtScript implements AutoCloseable {
     private final int guestsOnFirst;
     private final List<Guest> guests = new ArrayList<>();
 
-    LibvirtScript(
-            Lab lab, LibvirtMachines machines, LabReport report, Set<Integer> steps, int guestsOnFirst) {
+    LibvirtScript(Lab lab, LibvirtMachines machines, LabReport report, Set<Integer> steps, int guestsOnFirst) {
         this.guestsOnFirst = guestsOnFirst;
         this.lab = lab;
         this.machines = machines;

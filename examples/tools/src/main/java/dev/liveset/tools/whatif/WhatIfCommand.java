@@ -1,5 +1,7 @@
 package dev.liveset.tools.whatif;
 
+import static dev.liveset.LivesetException.invalid;
+
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.failover.FailoverPromise;
@@ -173,17 +175,14 @@ public final class WhatIfCommand implements Callable<Integer> {
 
     private static boolean survivesRackLoss(RackTolerance racks) {
         if (racks.racks().isEmpty()) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "--fail-on-rack needs racks; add rack=NAME to the hosts of the inventory.");
+            throw invalid("--fail-on-rack needs racks; add rack=NAME to the hosts of the inventory.");
         }
         return racks.survives();
     }
 
     private void refuseWhatHasNoEffect() {
         if (target != null && (target < 0 || changes.isEmpty())) {
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG, "Give --target 0 or more, and at least one --change.");
+            throw invalid("Give --target 0 or more, and at least one --change.");
         }
     }
 
