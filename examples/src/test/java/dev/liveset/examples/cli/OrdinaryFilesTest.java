@@ -210,7 +210,7 @@ class OrdinaryFilesTest {
                 "timings",
                 "--measured",
                 file("times.txt", "pause \u001b[31m5 1\n"));
-        assertEquals(2, tool.run("whatif", "--\u001b[31m"));
+        assertEquals(2, tool.run("whatif", "pool.csv", "--\u001b[31m"));
         assertTrue(tool.err.toString().contains("--.[31m"), tool.err::toString);
     }
 
