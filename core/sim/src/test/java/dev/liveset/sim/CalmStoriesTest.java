@@ -120,6 +120,6 @@ class CalmStoriesTest {
         List<String> lines = Files.readAllLines(FOLDER.resolve(story).resolve("timeline.txt")).stream()
                 .filter(line -> policy.equals("xenserver") || !line.matches(".*(expect-rule-2|# not by a majority).*"))
                 .toList();
-        return Scenario.of(setup, lines);
+        return Scenario.of(setup, lines, key -> "In the setup, ");
     }
 }

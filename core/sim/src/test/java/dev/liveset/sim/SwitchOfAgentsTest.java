@@ -71,7 +71,7 @@ class SwitchOfAgentsTest {
         List<String> timeline = new ArrayList<>(List.of("60 move-statefile 5"));
         timeline.addAll(List.of(faults));
         timeline.add("130 enable-ha");
-        return Scenario.of(Map.of("hosts", "3", "vms", "3", "timings", timings), timeline)
+        return Scenario.of(Map.of("hosts", "3", "vms", "3", "timings", timings), timeline, key -> "In the setup, ")
                 .get(0)
                 .play();
     }

@@ -47,7 +47,8 @@ class TimelineInBrowserTest {
     private static Incident crash(int hosts) {
         Scenario scenario = Scenario.of(
                         Map.of("hosts", String.valueOf(hosts), "vms", "2"),
-                        List.of("20 power-off h1 for 8", "33 expect-online all"))
+                        List.of("20 power-off h1 for 8", "33 expect-online all"),
+                        key -> "In the setup, ")
                 .get(0);
         RunReport report = scenario.play();
         return SimLogParser.read(

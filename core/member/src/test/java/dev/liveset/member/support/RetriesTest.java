@@ -1,5 +1,6 @@
 package dev.liveset.member.support;
 
+import static dev.liveset.LivesetException.invalid;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,7 +64,7 @@ class RetriesTest implements Background {
 
     @Test
     void shouldWarnAtOnceOfWhatWaitingCannotRepair() {
-        retries.onFailure("The journal cannot be read", Arguments.invalid("The cursor is of another pool."));
+        retries.onFailure("The journal cannot be read", invalid("The cursor is of another pool."));
 
         assertEquals(List.of(0L), warnedSeconds);
     }

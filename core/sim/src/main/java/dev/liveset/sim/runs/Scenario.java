@@ -48,17 +48,9 @@ public record Scenario(
      *       produces one scenario.
      * </ul>
      *
-     * @throws dev.liveset.LivesetException if the input is invalid; the message says why
-     */
-    public static List<Scenario> of(Map<String, String> setup, List<String> timeline) {
-        return of(setup, timeline, key -> "In the setup, ");
-    }
-
-    /**
-     * Like {@link #of(Map, List)}, but error messages also say where the invalid setting is.
-     *
      * @param place maps a setup key to its location, such as a file and line; an error message about that key starts
      *     with this text
+     * @throws dev.liveset.LivesetException if the input is invalid; the message says why
      */
     public static List<Scenario> of(Map<String, String> setup, List<String> timeline, UnaryOperator<String> place) {
         return new ScenarioReader(setup, timeline, place).scenarios();

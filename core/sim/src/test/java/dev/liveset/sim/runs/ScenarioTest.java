@@ -194,7 +194,8 @@ class ScenarioTest {
         try {
             return Scenario.of(
                     properties(FOLDER.resolve(folder).resolve("setup.properties")),
-                    Files.readAllLines(FOLDER.resolve(folder).resolve("timeline.txt")));
+                    Files.readAllLines(FOLDER.resolve(folder).resolve("timeline.txt")),
+                    key -> "In the setup, ");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,6 +1,7 @@
 package dev.liveset.daemon.commands;
 
 import dev.liveset.HostConfig;
+import dev.liveset.LivesetException;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.support.Addresses;
 import java.net.InetSocketAddress;
@@ -24,7 +25,8 @@ final class NetworkVerbs {
         } else if (words.size() == 2 && call.first().equals("remove")) {
             return remove(call);
         }
-        throw Call.invalid("Write 'liveset ha network add HOST=ADDRESS...' or 'liveset ha network remove NUMBER'.");
+        throw LivesetException.invalid(
+                "Write 'liveset ha network add HOST=ADDRESS...' or 'liveset ha network remove NUMBER'.");
     }
 
     private static List<HostConfig> hosts(Call call) {
@@ -62,7 +64,8 @@ final class NetworkVerbs {
         List<InetSocketAddress> addresses = hosts(call).get(0).addresses();
         int number = call.last().matches("[0-9]{1,3}") ? Integer.parseInt(call.last()) : 0;
         if (number < 1 || number > addresses.size()) {
-            throw Call.invalid("The pool has no network '" + call.last() + "'. To list them: liveset ha network");
+            throw LivesetException.invalid(
+                    "The pool has no network '" + call.last() + "'. To list them: liveset ha network");
         }
         call.member.removeNetwork(addresses.get(number - 1)).join();
         return call.done("The pool no longer uses that network.");

@@ -1,5 +1,6 @@
 package dev.liveset.daemon.commands;
 
+import dev.liveset.LivesetException;
 import dev.liveset.daemon.compat.LegacyStartList;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
@@ -81,7 +82,8 @@ final class PoolVerbs {
         }
         String value = Setting.valuesOf(call.view()).get(call.first());
         if (value == null) {
-            throw Call.invalid("Usage: ha on|off, ha max, or ha SETTING [VALUE]. For the settings: liveset ha --help");
+            throw LivesetException.invalid(
+                    "Usage: ha on|off, ha max, or ha SETTING [VALUE]. For the settings: liveset ha --help");
         }
         return call.show(Map.of(call.first(), value), value);
     }

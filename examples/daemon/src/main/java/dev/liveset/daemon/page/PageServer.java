@@ -89,7 +89,8 @@ public final class PageServer implements AutoCloseable {
     /** Throws {@link LivesetException} unless the number is a port, or 0. */
     public static void checkPort(int port) {
         if (port < 0 || port > 65535) {
-            throw invalid("The page's port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
+            throw LivesetException.invalid(
+                    "The page's port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
         }
     }
 
@@ -214,7 +215,7 @@ public final class PageServer implements AutoCloseable {
             for (String field : text.split("&", -1)) {
                 int equals = field.indexOf('=');
                 if (equals < 1) {
-                    throw invalid("A field must have the form name=value.");
+                    throw LivesetException.invalid("A field must have the form name=value.");
                 }
                 fields.put(decoded(field.substring(0, equals)), decoded(field.substring(equals + 1)));
             }
@@ -226,12 +227,8 @@ public final class PageServer implements AutoCloseable {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw invalid("A field must be URL-encoded.");
+            throw LivesetException.invalid("A field must be URL-encoded.");
         }
-    }
-
-    private static LivesetException invalid(String sentence) {
-        return new LivesetException(LivesetException.Code.INVALID_CONFIG, sentence);
     }
 
     @Override

@@ -77,10 +77,6 @@ final class Labels {
                 .collect(Collectors.joining(", "));
     }
 
-    static String count(int number, String what) {
-        return number + " " + what + (number == 1 ? "" : "s");
-    }
-
     /** Formats a required amount, rounded up by at most 0.1 GiB. */
     static String mib(long mib) {
         return amount(mib, RoundingMode.UP);

@@ -6,6 +6,7 @@ import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.internal.Words;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ final class PoolDiagram {
 
     String html() {
         String title = promise.fitsNow()
-                ? "Tolerates " + Labels.count(promise.tolerate(), "host failure") + " (bound " + promise.upperBound()
+                ? "Tolerates " + Words.count(promise.tolerate(), "host failure") + " (bound " + promise.upperBound()
                         + ")"
                 : "The VMs that should run do not fit even now";
         int rowHeight = pool.hostCount() <= FEW ? HIGH : LOW;
@@ -115,8 +116,8 @@ final class PoolDiagram {
             return "";
         }
         long mib = left.stream().mapToLong(one -> pool.vm(one.vm()).memoryMib()).sum();
-        StringBuilder list = new StringBuilder("<h2>No room for " + Labels.count(left.size(), "VM") + ", "
-                + Svg.gib(mib) + "</h2>\n<ul class=\"left-over\">\n");
+        StringBuilder list = new StringBuilder("<h2>No room for " + Words.count(left.size(), "VM") + ", " + Svg.gib(mib)
+                + "</h2>\n<ul class=\"left-over\">\n");
         left.stream()
                 .limit(NAMED)
                 .forEach(one -> list.append("<li>")
