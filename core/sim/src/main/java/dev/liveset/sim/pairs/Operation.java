@@ -87,7 +87,7 @@ enum Operation implements Happening {
             case REBALANCE -> pool.rebalanceAutomatically();
             case EVACUATE -> pool.evacuate(host);
             case MIGRATE -> pool.migrateFrom(host);
-            case MAINTENANCE -> pool.maintenance(host);
+            case MAINTENANCE -> pool.maintenance(host, false);
             case HOST_ON -> pool.hostOn(host);
             case HA_OFF -> pool.enableHa(false);
             case HA_ON -> pool.enableHa(true);

@@ -43,6 +43,7 @@ final class Procedures {
     private final Answers answers;
     private boolean hasBegunKeyChange;
     private int probes;
+    private int poolOffs;
 
     Procedures(SimPool pool, Stack stack, Wishes wishes, Answers answers) {
         this.answers = answers;
@@ -184,6 +185,7 @@ final class Procedures {
     }
 
     CompletableFuture<Boolean> poolOff() {
+        poolOffs++;
         return giveUp(
                 wishes.isPoolOff(),
                 wishes::setPoolOff,
@@ -192,18 +194,20 @@ final class Procedures {
                         new Goal("pool-off", () -> pool.hosts().stream().noneMatch(this::hasVms), this::hasVms)));
     }
 
+    /** Its answer does not cancel the wish of a later {@link #poolOff}. */
     CompletableFuture<Boolean> poolOn() {
-        return then(order(PoolOperations::poolOn), () -> now(() -> wishes.setPoolOff(false)));
+        int before = poolOffs;
+        return then(order(PoolOperations::poolOn), () -> now(() -> wishes.setPoolOff(poolOffs != before)));
     }
 
-    CompletableFuture<Boolean> maintenance(SimHost host) {
+    CompletableFuture<Boolean> maintenance(SimHost host, boolean anyway) {
         wishes.set(host, Absence.SHUTTING_DOWN, pool.births().hasOwnScheduler());
         return emptyFirst(host).thenCompose(any -> {
             wishes.set(host, Absence.SHUTTING_DOWN, false);
             return takeOut(
                     host,
                     Absence.MAINTENANCE,
-                    member -> answers.follow(member.enterMaintenance(id(host)), leaving("maintenance", host)));
+                    member -> answers.follow(member.enterMaintenance(id(host), anyway, warning -> {}), leaving("maintenance", host)));
         });
     }
 

@@ -43,7 +43,8 @@ enum State implements Happening {
         return switch (this) {
             case DEAD -> List.of(() -> pool.unplug(host));
             case CONFIRMED_OFF -> List.of(() -> pool.unplug(host), () -> pool.confirmOff(host));
-            case IN_MAINTENANCE -> List.of(() -> pool.maintenance(host));
+            // Beside a dead host, a pool gets here only if its operator insists.
+            case IN_MAINTENANCE -> List.of(() -> pool.maintenance(host, true));
             case SWITCHED_OFF -> List.of(() -> pool.shutDown(host));
             case REMOVED -> List.of(() -> pool.shutDown(host), () -> pool.remove(host));
             case SUSPENDED -> List.of(() -> pool.suspend(host));
