@@ -207,7 +207,8 @@ final class Procedures {
             return takeOut(
                     host,
                     Absence.MAINTENANCE,
-                    member -> answers.follow(member.enterMaintenance(id(host), anyway, warning -> {}), leaving("maintenance", host)));
+                    member -> answers.follow(
+                            member.enterMaintenance(id(host), anyway, warning -> {}), leaving("maintenance", host)));
         });
     }
 
