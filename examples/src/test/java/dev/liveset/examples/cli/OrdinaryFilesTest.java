@@ -145,6 +145,68 @@ class OrdinaryFilesTest {
     }
 
     @Test
+    void shouldRefuseAMemberOfABatchThatWouldChangeTheAnswer() throws IOException {
+        String line = "{\"id\":7,\"free_mib\":[4096,4096],\"vm_mib\":[4096],\"vm_host\":[0]";
+        refuses(
+                "expected no member \"enabled\"",
+                "whatif",
+                "--batch",
+                file("typo.jsonl", line + ",\"enabled\":[true,false]}"));
+        refuses("write \"vm_mib\"", "whatif", "--batch", file("typo.jsonl", line + ",\"vm_mbi\":[1]}"));
+        assertEquals(0, tool.run("whatif", "--batch", file("notes.jsonl", line + ",\"seed\":1,\"family\":\"main\"}")));
+        assertTrue(tool.out.toString().contains("\n7,1,1,1,1,"), tool.out::toString);
+        refuses(
+                "list.json, line 1, column 1: expected a pool in",
+                "whatif",
+                "--batch",
+                file("list.json", "[" + line + "}]"));
+        refuses(
+                "line 1, column 1: expected a pool in this",
+                "whatif",
+                "--batch",
+                file("pretty.json", "{\n" + line + "}\n}"));
+        refuses("--batch prints CSV", "whatif", "--batch", file("notes.jsonl", line + "}"), "--json", "-");
+    }
+
+    @Test
+    void shouldTakeUnitsInABatchAndQuestionWhatIsHardToBelieve() throws IOException {
+        String pool = "{\"free_mib\":[\"64 GiB\",65536],\"vm_mib\":[VM],\"vm_host\":[0]}\n";
+        assertEquals(0, tool.run("whatif", "--batch", file("units.jsonl", pool.replace("VM", "\"48 GiB\""))));
+        assertEquals("", tool.err.toString());
+        assertEquals(
+                0,
+                tool.run(
+                        "whatif",
+                        "--batch",
+                        file("units.jsonl", pool.replace("VM", "48").repeat(9))));
+        assertTrue(
+                tool.err.toString().contains("units.jsonl, line 1: the VM vm0 has 48 MiB among"), tool.err::toString);
+        assertEquals(3, tool.err.toString().lines().count(), tool.err::toString);
+    }
+
+    @Test
+    void shouldWriteCellsThatStayTextWithoutControlCharacters() throws IOException {
+        String pools = "{\"id\":\"ID\",\"free_mib\":[1,1],\"vm_mib\":[1],\"vm_host\":[0]}\n";
+        String file = file(
+                "ids.jsonl",
+                pools.replace("ID", "=1+2")
+                        + pools.replace("ID", "=A(\\\"x\\\",1)")
+                        + pools.replace("ID", "-site-2")
+                        + pools.replace("ID", "a\\u001b[31mred")
+                        + pools.replace("ID", "a;=1+2")
+                        + pools.replace("ID", "-5"));
+        assertEquals(0, tool.run("whatif", "--batch", file));
+        assertEquals(
+                java.util.List.of("'=1+2", "\"'=A(\"\"x\"\",1)\"", "'-site-2", "a.[31mred", "\"a;=1+2\"", "-5"),
+                tool.out
+                        .toString()
+                        .lines()
+                        .skip(1)
+                        .map(line -> line.replaceFirst(",1,1,1,1,.*", ""))
+                        .toList());
+    }
+
+    @Test
     void shouldRefuseHalfACharacter() throws IOException {
         String hosts = "{\"hosts\": [{\"name\": \"h1\", \"memory_mib\": 4096}],\n \"vms\": ";
         refuses(
@@ -210,7 +272,7 @@ class OrdinaryFilesTest {
                 "timings",
                 "--measured",
                 file("times.txt", "pause \u001b[31m5 1\n"));
-        assertEquals(2, tool.run("whatif", "pool.csv", "--\u001b[31m"));
+        assertEquals(2, tool.run("whatif", "--\u001b[31m"));
         assertTrue(tool.err.toString().contains("--.[31m"), tool.err::toString);
     }
 

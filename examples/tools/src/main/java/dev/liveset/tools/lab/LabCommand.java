@@ -75,6 +75,14 @@ public final class LabCommand implements Callable<Integer> {
             description = "With --libvirt: guests on the first host, whose power is cut; ${DEFAULT-VALUE} by default.")
     private int guests;
 
+    @Option(
+            names = "--hand-moves",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "With --libvirt: finish with this many random migrations by virsh; ${DEFAULT-VALUE} by default.")
+    private int handMoves;
+
     private int hosts;
 
     @Option(names = "--io-fails", description = "Make I/O fail instead of hang while a storage cable is unplugged.")
@@ -185,7 +193,7 @@ public final class LabCommand implements Callable<Integer> {
     }
 
     private void run(Lab lab, LibvirtMachines machines, LabReport report) throws IOException {
-        try (LibvirtScript script = new LibvirtScript(lab, machines, report, new TreeSet<>(steps), guests)) {
+        try (LibvirtScript script = new LibvirtScript(lab, machines, report, new TreeSet<>(steps), guests, handMoves)) {
             try {
                 script.run();
                 stay(report);
@@ -237,8 +245,9 @@ public final class LabCommand implements Callable<Integer> {
         if (port < 0 || port > 65535) {
             throw invalid("The port " + port + " is invalid; give 1 to 65535, or 0 for a free one.");
         }
-        if (guests < 1 || guests > 50) {
-            throw invalid("The number of guests must be from 1 to 50.");
+        if (guests < 1 || guests > 50 || handMoves < 0) {
+            throw invalid(
+                    "The number of guests must be from 1 to 50, and the number of migrations must not be negative.");
         }
         if (!all.containsAll(steps)) {
             throw invalid("The lab has the steps 1 to " + all.size() + ", not all of " + steps + ".");

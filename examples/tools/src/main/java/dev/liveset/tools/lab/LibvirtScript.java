@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -35,10 +36,13 @@ final class LibvirtScript implements AutoCloseable {
     private final LabReport report;
     private final Set<Integer> steps;
     private final int guestsOnFirst;
+    private final int handMoves;
     private final List<Guest> guests = new ArrayList<>();
 
-    LibvirtScript(Lab lab, LibvirtMachines machines, LabReport report, Set<Integer> steps, int guestsOnFirst) {
+    LibvirtScript(
+            Lab lab, LibvirtMachines machines, LabReport report, Set<Integer> steps, int guestsOnFirst, int handMoves) {
         this.guestsOnFirst = guestsOnFirst;
+        this.handMoves = handMoves;
         this.lab = lab;
         this.machines = machines;
         this.report = report;
@@ -70,6 +74,9 @@ final class LibvirtScript implements AutoCloseable {
         }
         if (steps.contains(8)) {
             cable("8 Storage", guests.get(0), (machine, in) -> machine.storage(in ? "PLUGGED" : "HANGS"));
+        }
+        if (handMoves > 0) {
+            moveAtRandom();
         }
     }
 
@@ -202,6 +209,37 @@ final class LibvirtScript implements AutoCloseable {
 
     private static String names(Set<Guest> some) {
         return some.stream().map(Guest::name).collect(Collectors.joining(", "));
+    }
+
+    /** Half of the moves begin before the pool can have noticed the one before. */
+    private void moveAtRandom() throws LabFailure, IOException, InterruptedException {
+        report.heading("9 virsh moves random guests " + handMoves + " times");
+        Random random = new Random(handMoves);
+        Map<Guest, Integer> instances = new LinkedHashMap<>();
+        Map<Guest, Machine> homes = new LinkedHashMap<>();
+        for (Guest guest : guests) {
+            instances.put(guest, guest.disk.instance());
+            homes.put(guest, where(guest));
+        }
+        for (int move = 0; move < handMoves; move++) {
+            Guest guest = guests.get(random.nextInt(guests.size()));
+            Machine from = homes.get(guest);
+            Machine to =
+                    lab.machine((from.index + 1 + random.nextInt(lab.machines().size() - 1))
+                            % lab.machines().size());
+            migrate(guest, from, to);
+            homes.put(guest, to);
+            if (random.nextBoolean()) {
+                lab.await(
+                        guest.name + " runs on " + to.name + ", as the pool says",
+                        MOVE_SECONDS,
+                        System.nanoTime(),
+                        () -> where(guest) == to);
+            }
+        }
+        for (Guest guest : guests) {
+            report.check(guest.name + " was never rebooted, nor started twice", watch(guest, instances.get(guest)));
+        }
     }
 
     private void migrate(Guest guest, Machine from, Machine to) throws IOException, InterruptedException {

@@ -38,20 +38,22 @@ final class JsonReader {
             "(?s) \\(code [^)]*\\)|[ :]*\\((for|start marker|not recognized|consider).*|: enable `.*|, from `[^`]*`");
 
     private final String file;
+    private final int firstLine;
     private final JsonParser parser;
 
-    private JsonReader(String file, JsonParser parser) {
+    private JsonReader(String file, int firstLine, JsonParser parser) {
         this.file = file;
+        this.firstLine = firstLine;
         this.parser = parser;
     }
 
-    /** @param file the name for messages */
-    static JsonValue read(String file, String text) {
+    /** Reads {@code text}, whose first line is line {@code firstLine} of {@code file}. */
+    static JsonValue read(String file, int firstLine, String text) {
         if (text.length() > InputLimit.JSON_VALUES.most()) {
             countValues(text);
         }
         try (JsonParser parser = JSON.createParser(text)) {
-            return new JsonReader(file, parser).document();
+            return new JsonReader(file, firstLine, parser).document();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -87,7 +89,11 @@ final class JsonReader {
     }
 
     private LivesetException error(JsonLocation at, String expected) {
-        return InputError.at(file, at.getLineNr(), at.getColumnNr(), expected);
+        return InputError.at(file, line(at), at.getColumnNr(), expected);
+    }
+
+    private int line(JsonLocation at) {
+        return firstLine + at.getLineNr() - 1;
     }
 
     private JsonValue value() throws IOException {
@@ -100,7 +106,7 @@ final class JsonReader {
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             default -> null;
         };
-        return new JsonValue(file, start.getLineNr(), start.getColumnNr(), value);
+        return new JsonValue(file, line(start), start.getColumnNr(), value);
     }
 
     private Map<String, JsonValue> object() throws IOException {

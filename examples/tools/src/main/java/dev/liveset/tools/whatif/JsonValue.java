@@ -81,12 +81,24 @@ final class JsonValue {
         return number(what, least, Inventory.MAX_MIB);
     }
 
+    /** Amounts of memory in MiB, each as {@link #mib} reads it. */
+    long[] mibs(String what, RoundingMode rounding, long least) {
+        return list(what).stream()
+                .mapToLong(amount -> amount.mib("an entry of " + what, rounding, least))
+                .toArray();
+    }
+
     private long said(String what, LongSupplier read) {
         try {
             return read.getAsLong();
         } catch (IllegalArgumentException e) {
             throw mistake(what + " as " + e.getMessage());
         }
+    }
+
+    /** A text, or a number as it was written. */
+    String label(String what) {
+        return value instanceof Number ? value.toString() : text(what);
     }
 
     boolean flag(String what) {
@@ -111,5 +123,14 @@ final class JsonValue {
 
     boolean isNull() {
         return value == null;
+    }
+
+    long[] numbers(String what, long least, long most) {
+        List<JsonValue> values = list(what);
+        long[] numbers = new long[values.size()];
+        for (int i = 0; i < numbers.length; i++) {
+            numbers[i] = values.get(i).number("an entry of " + what, least, most);
+        }
+        return numbers;
     }
 }

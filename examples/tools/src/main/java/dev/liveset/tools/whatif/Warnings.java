@@ -9,6 +9,7 @@ final class Warnings {
     static final int SHOWN = 3;
 
     private final List<String> sentences = new ArrayList<>();
+    private int told;
     private boolean incomplete;
 
     void add(String sentence) {
@@ -27,5 +28,12 @@ final class Warnings {
 
     List<String> sentences() {
         return List.copyOf(sentences);
+    }
+
+    /** The warnings added since the last call. */
+    List<String> news() {
+        List<String> news = List.copyOf(sentences.subList(told, sentences.size()));
+        told = sentences.size();
+        return news;
     }
 }

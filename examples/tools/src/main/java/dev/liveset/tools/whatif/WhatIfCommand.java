@@ -1,9 +1,8 @@
 package dev.liveset.tools.whatif;
 
-import static dev.liveset.LivesetException.invalid;
-
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.support.Terminal;
 import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.PlannerLimits;
 import dev.liveset.failover.PlannerPool;
@@ -16,6 +15,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,11 +47,25 @@ public final class WhatIfCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "INVENTORY",
-            arity = "1..*",
-            description = "The inventory of one pool, or another tool's lists of hosts and VMs; - is standard input.")
-    private List<Path> inventory;
+    @ArgGroup(multiplicity = "1")
+    private Input input;
+
+    /** One pool, or a file of them. */
+    private static final class Input {
+        @Parameters(
+                paramLabel = "INVENTORY",
+                arity = "1..*",
+                description =
+                        "The inventory of one pool, or another tool's lists of hosts and VMs; - is standard input.")
+        private List<Path> inventory;
+
+        @Option(
+                names = "--batch",
+                paramLabel = "FILE",
+                description = "Pools, one JSON object per line (id, hosts, free_mib, vm_mib, vm_host,"
+                        + " bad_sets); prints CSV. -1 means that the VMs do not fit even now.")
+        private Path batch;
+    }
 
     @Option(
             names = "--change",
@@ -116,40 +130,52 @@ public final class WhatIfCommand implements Callable<Integer> {
         boolean refused = false;
         try (Progress progress = Progress.onTerminal(err)) {
             progress.begin("Reading");
-            PlannerPool pool = InventoryFile.read(inventory, cluster, cautions);
-            if (pool.vmCount() == 0 && changes.isEmpty()) {
-                cautions.addIncomplete(
-                        "The inventory has hosts but no VMs, so the result says nothing about your VMs. Give the list of VMs too.");
-            }
-            progress.end();
-            cautions.sentences().forEach(sentence -> err.println(PlainText.of("Caution: " + sentence)));
-            progress.begin("Planning");
-            FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
-            List<ChangeResult> asked = List.of();
-            if (!changes.isEmpty()) {
-                asked = ChangeResult.all(
-                        pool, changes, target == null ? ChangeResult.promised(promise) : target, limits);
+            if (input.batch != null) {
+                List<String> pools = InventoryFile.pools(input.batch);
                 progress.end();
-                say(out, asItIs(promise));
-                asked.forEach(one -> say(out, one.words()));
-                refused = asked.stream().anyMatch(one -> !one.admission().isAllowed());
-                pool = asked.get(asked.size() - 1).pool();
-                say(out, "After " + String.join(", ", changes) + ":");
+                warn();
+                if (!Terminal.shows(Terminal.OUTPUT)) {
+                    progress.begin("Planning"); // Else the lines show it.
+                }
+                tolerated = new Batch(planner, out, cautions).answer(input.batch.toString(), pools);
+                progress.end();
+                warn();
+            } else {
+                PlannerPool pool = InventoryFile.read(input.inventory, cluster, cautions);
+                if (pool.vmCount() == 0 && changes.isEmpty()) {
+                    cautions.addIncomplete(
+                            "The inventory has hosts but no VMs, so the result says nothing about your VMs. Give the list of VMs too.");
+                }
+                progress.end();
+                warn();
                 progress.begin("Planning");
-                promise = planner.maxHostFailuresToTolerate(pool);
-            }
-            report(pool, promise, planner, asked, progress);
-            tolerated = promise.tolerate();
-            if (failBelow != null
-                    && failBelow > 0
-                    && tolerated >= failBelow
-                    && !Coverage.coversAny(pool, failBelow, planner)) {
-                err.println("The guarantee covers no VM: none is protected and may run on enough other hosts.");
-                refused = true;
-            }
-            if (failOnRack && !survivesRackLoss(planner.rackTolerance(pool))) {
-                err.println("The loss of a rack cannot be tolerated.");
-                refused = true;
+                FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
+                List<ChangeResult> asked = List.of();
+                if (!changes.isEmpty()) {
+                    asked = ChangeResult.all(
+                            pool, changes, target == null ? ChangeResult.promised(promise) : target, limits);
+                    progress.end();
+                    say(out, asItIs(promise));
+                    asked.forEach(one -> say(out, one.words()));
+                    refused = asked.stream().anyMatch(one -> !one.admission().isAllowed());
+                    pool = asked.get(asked.size() - 1).pool();
+                    say(out, "After " + String.join(", ", changes) + ":");
+                    progress.begin("Planning");
+                    promise = planner.maxHostFailuresToTolerate(pool);
+                }
+                report(pool, promise, planner, asked, progress);
+                tolerated = promise.tolerate();
+                if (failBelow != null
+                        && failBelow > 0
+                        && tolerated >= failBelow
+                        && !Coverage.coversAny(pool, failBelow, planner)) {
+                    err.println("The guarantee covers no VM: none is protected and may run on enough other hosts.");
+                    refused = true;
+                }
+                if (failOnRack && !survivesRackLoss(planner.rackTolerance(pool))) {
+                    err.println("The loss of a rack cannot be tolerated.");
+                    refused = true;
+                }
             }
         } catch (InputLimit.ExceededException e) {
             throw new LivesetException(
@@ -175,14 +201,35 @@ public final class WhatIfCommand implements Callable<Integer> {
 
     private static boolean survivesRackLoss(RackTolerance racks) {
         if (racks.racks().isEmpty()) {
-            throw invalid("--fail-on-rack needs racks; add rack=NAME to the hosts of the inventory.");
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG,
+                    "--fail-on-rack needs racks; add rack=NAME to the hosts of the inventory.");
         }
         return racks.survives();
     }
 
+    private void warn() {
+        PrintWriter err = spec.commandLine().getErr();
+        cautions.news().forEach(sentence -> err.println(PlainText.of("Caution: " + sentence)));
+    }
+
     private void refuseWhatHasNoEffect() {
+        if (input.batch != null && (json != null || picture != null || cluster != null)) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG,
+                    "--batch prints CSV; give an INVENTORY with --json, --picture or --cluster.");
+        }
+        if (input.batch != null && failOnRack) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG, "Give an INVENTORY with --fail-on-rack, not --batch.");
+        }
+        if (input.batch != null && !changes.isEmpty()) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG, "Give an INVENTORY with --change, not --batch.");
+        }
         if (target != null && (target < 0 || changes.isEmpty())) {
-            throw invalid("Give --target 0 or more, and at least one --change.");
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG, "Give --target 0 or more, and at least one --change.");
         }
     }
 

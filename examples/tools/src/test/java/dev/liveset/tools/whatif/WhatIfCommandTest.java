@@ -70,7 +70,7 @@ class WhatIfCommandTest {
         assertTrue(report.contains("Host failures to tolerate: 1"), report);
         assertTrue(report.contains("Not counted: fixed cannot survive the loss of h3"), report);
         assertTrue(report.contains("To tolerate 2 host failures: "), report);
-        JsonValue answers = JsonReader.read("answers", Files.readString(json));
+        JsonValue answers = JsonReader.read("answers", 1, Files.readString(json));
         assertEquals(1, answers.object("answers").get("tolerate").number("tolerate", 0, 9));
         String html = Files.readString(picture);
         assertTrue(html.contains("db1"), "every VM is drawn");
@@ -96,6 +96,27 @@ class WhatIfCommandTest {
     }
 
     @Test
+    void shouldAnswerAFileOfPoolsAsCsv() throws IOException {
+        String pools = """
+                {"id":"a","hosts":2,"free_mib":[10,10],"vm_mib":[4],"vm_host":[0]}
+
+                {"free":[21,22,6,16],"vm":[12,10,11],"vm_host":[2,2,1],"bad_sets":[[1,2],[0,1,3]]}
+                {"id":"full","free_mib":[1],"vm_mib":[5],"vm_host":[-1]}
+                """;
+        List<String> lines = run("--batch", file("pools.jsonl", pools))
+                .lines()
+                .map(line -> line.replaceAll("0\\.\\d{7}", "TIME"))
+                .toList();
+        assertEquals(
+                List.of(
+                        "id,simultaneous,sequential,tolerate,upper_bound,seconds,unplaced",
+                        "a,1,1,1,1,TIME,0",
+                        "line-3,2,2,2,2,TIME,1",
+                        "full,-1,-1,-1,0,TIME,0"),
+                lines);
+    }
+
+    @Test
     void shouldSayWhereAnInputIsWrongAndWhatWasExpected() {
         assertComplaint("x.csv, line 1, column 3: expected a whole number", "host,a,ten");
         assertComplaint("x.csv, line 2, column 4: expected the name of a host", "host,a,10\nvm,v,5,b");
@@ -108,12 +129,26 @@ class WhatIfCommandTest {
         assertComplaint("x.json, line 1, column 20: expected the name of a host", "{\"hosts\": [{\"name\":\"\"}]}");
         assertComplaint("x.json, line 1, column 15: expected a resource name", "{\"resources\":[\"order\"]}");
         assertComplaint("x.json, line 1, column 12: expected valid JSON", "{\"hosts\": 010}");
+        assertComplaint("x.jsonl, line 1, column 1: expected a pool", "\n\n");
         assertComplaint("x.json, line 1, column 11: expected", "{\"hosts\": x}");
         assertComplaint(
                 "x.json, line 2, column 15: expected memory_mib as a whole number",
                 "{\"hosts\": [\n{\"memory_mib\":\"one\"," + "\"name\":\"a\"}]}");
         assertComplaint("x.json, line 1, column 1: expected a member \"hosts\"", "{}");
         assertComplaint("x.json, line 1, column 1: expected", "");
+        assertComplaint(
+                "x.jsonl, line 2, column 36: expected one host for each",
+                "\n" + "{\"free\":[1],\"vm\":[1,2],\"vm_host\":" + "  [0]}");
+    }
+
+    @Test
+    void shouldPrintWholeLinesAlsoBeforeAMistake() {
+        StringWriter out = new StringWriter();
+        assertThrows(
+                LivesetException.class,
+                () -> new Batch(new dev.liveset.failover.SearchingPlanner(), new PrintWriter(out), new Warnings())
+                        .answer("x.jsonl", List.of("{\"free\":[1],\"vm\":[1],\"vm_host\":[0],\"bad_sets\":[[9]]}")));
+        assertEquals(1, out.toString().lines().count(), "the heading alone");
     }
 
     private void assertComplaint(String expected, String text) {
@@ -124,8 +159,11 @@ class WhatIfCommandTest {
     private static void read(String text, String expected) {
         if (expected.startsWith("x.csv")) {
             CsvInventory.read("x.csv", text, new Warnings());
+        } else if (expected.startsWith("x.jsonl")) {
+            new Batch(new dev.liveset.failover.SearchingPlanner(), new PrintWriter(new StringWriter()), new Warnings())
+                    .answer("x.jsonl", text.lines().toList());
         } else {
-            JsonInventory.read("x.json", JsonReader.read("x.json", text), new Warnings());
+            JsonInventory.read("x.json", JsonReader.read("x.json", 1, text), new Warnings());
         }
     }
 
@@ -199,7 +237,7 @@ class WhatIfCommandTest {
                 report.contains("add-vm big=25 MiB,a: refused; the pool could no longer tolerate the loss of b."),
                 report);
         assertTrue(report.contains("Host failures to tolerate: 0"), report);
-        JsonValue answers = JsonReader.read("answers", Files.readString(json));
+        JsonValue answers = JsonReader.read("answers", 1, Files.readString(json));
         List<JsonValue> changes = answers.object("answers").get("changes").list("changes");
         assertEquals(
                 List.of("still_promised", "breaks"),
@@ -237,10 +275,16 @@ class WhatIfCommandTest {
         run(pool, "--fail-below", "1");
         ends(1, pool, "--fail-below", "2");
         run(pool, "--fail-below", "2", "--change", "add-host h4=64 GiB,vcpus=32");
+        String batch = file("pools.jsonl", "{\"free\":[9,9],\"vm\":[4],\"vm_host\":[0]}\n");
+        run("--batch", batch, "--fail-below", "1");
+        ends(1, "--batch", batch, "--fail-below", "2");
         String json = run(pool, "--json", "-", "--change", "unprotect ci");
         assertEquals(
                 1,
-                JsonReader.read("answer", json).object("answer").get("tolerate").number("tolerate", 0, 9));
+                JsonReader.read("answer", 1, json)
+                        .object("answer")
+                        .get("tolerate")
+                        .number("tolerate", 0, 9));
     }
 
     @Test
