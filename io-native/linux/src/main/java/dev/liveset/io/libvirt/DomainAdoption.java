@@ -142,18 +142,19 @@ public final class DomainAdoption {
 
     /**
      * Shares the domain and makes it a protected VM. A running domain keeps running, and a stopped one stays stopped. The
-     * result is a refusal that lists the {@link #objections}, unless all of them are accepted.
+     * result is a refusal that lists the {@link #objections}, unless all of them are accepted. For a VM that the pool
+     * already has, {@link Objection#LOCAL_DISK} accepts this host's files, whatever else was objected to before.
      */
     public CommandResult protect(Domain domain, Set<Objection> accepted) throws IOException, InterruptedException {
         String objections = problems(domain).stream()
                 .filter(problem -> !accepted.contains(problem.objection()))
                 .map(problem -> "\n  " + problem.objection() + ": " + words(problem))
                 .collect(Collectors.joining());
-        if (!objections.isEmpty()) {
+        boolean isInPool = pool.has(domain.id());
+        if (!objections.isEmpty() && !(isInPool && accepted.contains(Objection.LOCAL_DISK))) {
             return CommandResult.refused(
                     domain.name() + " cannot be protected, because a restart could fail:" + objections);
         }
-        boolean isInPool = pool.has(domain.id());
         if (isInPool && libvirt.isRetired(domain.id())) {
             libvirt.share(domain); // An older export has brought back a VM that was unprotected since.
         }
