@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.HostConfig;
 import dev.liveset.VmId;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -239,6 +240,10 @@ public abstract class HypervisorContract {
             }
             assertEquals(ending.getKey(), told);
             assertEquals(ending.getKey(), state(hypervisor(), vm), "it is told more than once");
+            if (ending.getKey() == VmState.SAVED) { // An adapter may refuse an ordinary start, which loses that memory.
+                hypervisor().start(vm.withAttributes(Attributes.anyway(true)), PERMIT);
+                hypervisor().stop(vm.vm(), PERMIT);
+            }
         }
     }
 

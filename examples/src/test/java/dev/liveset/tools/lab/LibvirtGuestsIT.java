@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,6 +56,10 @@ class LibvirtGuestsIT extends HypervisorContract {
     static void powerOn() throws Exception {
         assumeTrue(LibvirtMachines.missing() == null, LibvirtMachines::missing);
         machines = new LibvirtMachines(directory);
+        // While the pipe "gate" exists, a start waits inside libvirtd until that pipe is closed.
+        Path hook = Files.createDirectories(directory.resolve("h1/etc/hooks")).resolve("qemu");
+        Files.writeString(hook, "#!/bin/sh\ncd '" + directory + "'\n[ $2 != prepare ] || [ ! -p gate ] || cat gate\n");
+        Files.setPosixFilePermissions(hook, PosixFilePermissions.fromString("rwx------"));
         for (String name : HOSTS) {
             String uuid = "00000000-0000-4000-8000-00000000000" + name.substring(1);
             // Its standard input is a pipe from here, so a machine ends with this test, however that ends.
@@ -166,7 +171,7 @@ class LibvirtGuestsIT extends HypervisorContract {
         }
     }
 
-    /** The request waits in libvirtd's socket. libvirtd either drops it, or carries it out much too late. */
+    /** libvirtd carries the request out much too late. */
     @Test
     void shouldNotRunAVmWhoseStartWasGivenUpWhileLibvirtdHung() throws Exception {
         VmRecord vm = vm(5);
@@ -200,26 +205,19 @@ class LibvirtGuestsIT extends HypervisorContract {
         assertEquals(0, DISKS.get(vm.vm()).count(), "it never ran");
     }
 
-    /** Suspends libvirtd just before the start sends its request, and returns when that request has timed out. */
+    /** Suspends libvirtd while it works on the start, and returns when that request has timed out. */
     private FutureTask<Void> startWhileLibvirtdHangs(VmRecord vm) throws Exception {
-        Path definition = machines.definition(vm.vm());
-        byte[] xml = Files.readAllBytes(definition);
-        Files.delete(definition);
-        assertEquals(
-                0, new ProcessBuilder("mkfifo", definition.toString()).start().waitFor());
-        for (int connection = 0; connection < 4; connection++) {
-            hypervisor().stop(vm.vm(), PERMIT); // So that the start finds one that is open.
-        }
+        Path gate = directory.resolve("gate");
+        assertEquals(0, new ProcessBuilder("mkfifo", gate.toString()).start().waitFor());
         FutureTask<Void> start = new FutureTask<>(() -> {
             hypervisor().start(vm, PERMIT);
             return null;
         });
         new Thread(start).start();
-        try (OutputStream pipe = Files.newOutputStream(definition)) { // Opens when the start reads it.
+        try (OutputStream pipe = Files.newOutputStream(gate)) { // Opens when the hook reads it.
             signal("STOP", libvirtd());
-            Files.delete(definition);
-            Files.write(definition, xml);
-            pipe.write(xml);
+            Files.delete(gate);
+            pipe.write('\n');
         }
         // A listing fails sooner than the start's connection, whose keep-alive gives up after eight seconds.
         for (long begun = System.nanoTime(); System.nanoTime() - begun < 14_000_000_000L; ) {
