@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -131,6 +132,26 @@ class SetupIT extends CreatedPoolTest {
         assertFalse(report.contains("too tight"), report);
     }
 
+    private void acceptsALocalDiskDespiteAnEarlierObjection(Path domains) throws IOException {
+        UUID id = UUID.randomUUID();
+        Files.writeString(domains.resolve(id + ".xml"), """
+                <domain type='qemu'>
+                  <name>picky</name>
+                  <uuid>%s</uuid>
+                  <memory unit='MiB'>64</memory>
+                  <os><type>hvm</type></os>
+                  <devices>
+                    <disk type='file' device='cdrom'><source file='%s'/><target dev='hdc'/></disk>
+                  </devices>
+                </domain>
+                """.formatted(id, directory.resolve("missing.iso")));
+        run(0, "alpha", "vm", "add", "picky", "64 MiB");
+
+        assertSays("use --anyway=start-check.", run(1, "alpha", "vm", "protect", "picky"));
+        assertSays("is protected", run(0, "alpha", "vm", "protect", "--anyway=local-disk", "picky"));
+        run(0, "alpha", "vm", "remove", "picky");
+    }
+
     @Test
     void shouldCreateAPoolProtectARunningVmAndAddAHost() throws Exception {
         Path shared = directory.resolve("shared");
@@ -164,6 +185,7 @@ class SetupIT extends CreatedPoolTest {
         assertSays("There is no VM", run(1, "alpha", "vm", "unprotect", "test"));
         assertSays("keeps running on alpha", run(0, "alpha", "vm", "protect", "test", "shutdown-timeout=5min"));
         assertFalse(alpha.output().contains("test stopped"), alpha::output);
+        acceptsALocalDiskDespiteAnEarlierObjection(shared.resolve("domains"));
 
         assertSays("has not joined", setUp(1, "beta", "alpha", "127.0.0.42", "pool", "join", token));
         assertFalse(Files.exists(Path.of(config("beta"))));

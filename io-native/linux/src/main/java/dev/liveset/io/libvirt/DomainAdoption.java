@@ -80,9 +80,22 @@ public final class DomainAdoption {
         return problems(domain).stream().map(DomainAdoption::words).toList();
     }
 
-    /** Returns the kinds of the {@link #objections}, which are what {@link #protect(Domain, Set)} must accept. */
-    public Set<Objection> objectionKinds(Domain domain) throws IOException, InterruptedException {
-        return problems(domain).stream().map(StartProblem::objection).collect(Collectors.toCollection(TreeSet::new));
+    /** Returns the kinds of the {@link #objections} that {@link #protect(Domain, Set)} would refuse the domain for. */
+    public Set<Objection> objectionKinds(Domain domain, Set<Objection> accepted)
+            throws IOException, InterruptedException {
+        return unaccepted(domain, accepted).stream()
+                .map(StartProblem::objection)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private List<StartProblem> unaccepted(Domain domain, Set<Objection> accepted)
+            throws IOException, InterruptedException {
+        if (accepted.contains(Objection.LOCAL_DISK) && pool.has(domain.id()) && !libvirt.isRetired(domain.id())) {
+            return List.of();
+        }
+        return problems(domain).stream()
+                .filter(problem -> !accepted.contains(problem.objection()))
+                .toList();
     }
 
     private List<StartProblem> problems(Domain domain) throws IOException, InterruptedException {
@@ -146,15 +159,14 @@ public final class DomainAdoption {
      * already has, {@link Objection#LOCAL_DISK} accepts this host's files, whatever else was objected to before.
      */
     public CommandResult protect(Domain domain, Set<Objection> accepted) throws IOException, InterruptedException {
-        String objections = problems(domain).stream()
-                .filter(problem -> !accepted.contains(problem.objection()))
+        String objections = unaccepted(domain, accepted).stream()
                 .map(problem -> "\n  " + problem.objection() + ": " + words(problem))
                 .collect(Collectors.joining());
-        boolean isInPool = pool.has(domain.id());
-        if (!objections.isEmpty() && !(isInPool && accepted.contains(Objection.LOCAL_DISK))) {
+        if (!objections.isEmpty()) {
             return CommandResult.refused(
                     domain.name() + " cannot be protected, because a restart could fail:" + objections);
         }
+        boolean isInPool = pool.has(domain.id());
         if (isInPool && libvirt.isRetired(domain.id())) {
             libvirt.share(domain); // An older export has brought back a VM that was unprotected since.
         }

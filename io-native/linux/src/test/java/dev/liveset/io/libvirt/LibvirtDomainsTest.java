@@ -143,6 +143,27 @@ class LibvirtDomainsTest {
     }
 
     @Test
+    void shouldAcceptALocalDiskDespiteOtherObjectionsOnlyIfTheDefinitionIsAlreadyShared() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            setup.share(setup.local("db").orElseThrow());
+            List<StartProblem> problems =
+                    List.of(new StartProblem(StartProblem.Effect.NOT_HERE, "it lacks a network", "Add it."));
+            LibvirtDomains.Domain domain = new LibvirtDomains.Domain(VM, "db", 64, false, List.of(), false, problems);
+            DomainAdoption adoption = new DomainAdoption(setup, new FixedPool(true, CommandResult.OK));
+            Set<Objection> localDisk = Set.of(Objection.LOCAL_DISK);
+
+            assertEquals(CommandResult.Status.REFUSED, adoption.protect(domain).status());
+            assertEquals(CommandResult.OK, adoption.protect(domain, localDisk));
+
+            setup.unshare(VM);
+            assertEquals(CommandResult.Status.REFUSED, adoption.protect(domain, localDisk).status());
+            assertEquals(Map.of(), setup.shared());
+        }
+    }
+
+    @Test
     void shouldShareAVmAgainThatAnOlderExportHasBroughtBack() throws Exception {
         try (TestDriver driver = new TestDriver(directory);
                 LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
