@@ -73,6 +73,11 @@ final class LastListing {
         state = VmState.RUNNING;
     }
 
+    /** A start that has definitely failed has begun no run. */
+    void onNotStarted() {
+        presence = isHere() ? presence : Presence.GONE;
+    }
+
     void judge(boolean isListed) {
         verdict = isListed ? Verdict.STILL_HERE : Verdict.ABSENT;
     }

@@ -27,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** VMs that fail while their host is alive. The fixture's host is the master. */
 class GuestFaultsTest {
@@ -96,6 +98,28 @@ class GuestFaultsTest {
         pool.running = Set.of(ONE);
         pool.started(lastStart(), CallOutcome.DONE);
         assertEquals(Claim.Problem.NONE, pool.own.claims().get(0).problem());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DONE, false, 1", "FAILED, false, 0", "FAILED, true, 0"})
+    void shouldReportAPowerCutOnlyIfTheVmHasStarted(CallOutcome outcome, boolean isLocked, long reports) {
+        MasterFixture.start(pool, vm(ONE, 512, Protection.RESTART), 0);
+        if (isLocked) {
+            pool.recovery.onVmLocked(ONE, lastStart().id(), "Failed to get \"write\" lock");
+        } else {
+            pool.started(lastStart(), outcome);
+        }
+        done(pool, new PoolCommand.ShutdownVm(ONE, true));
+        for (int waited = 0; pool.stops.isEmpty() && waited < 40; waited++) {
+            pool.pass(250);
+        }
+        pool.stopped(pool.stops.get(0), CallOutcome.DONE);
+
+        assertEquals(
+                reports,
+                pool.news.stream()
+                        .filter(news -> news.sentence().contains("power was cut"))
+                        .count());
     }
 
     @Test
