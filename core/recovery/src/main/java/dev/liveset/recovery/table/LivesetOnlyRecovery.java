@@ -11,9 +11,6 @@ import java.util.Set;
  * without any table in pools that may include xhad.
  */
 public final class LivesetOnlyRecovery implements VmRecovery {
-    /** A host that an operator has called back joins first, and then tells the master. */
-    private static final long GRACE_NANOS = 15_000_000_000L;
-
     private static final long ASK_NANOS = 1_000_000_000L;
 
     private final Manifest manifest;
@@ -32,6 +29,9 @@ public final class LivesetOnlyRecovery implements VmRecovery {
     private long ledNanos = RecoveryView.NEVER;
 
     private long askedNanos = RecoveryView.NEVER;
+    /** A host that an operator has called back joins first, and then tells the master. It stays until then. */
+    private long staysUntilNanos = RecoveryView.NEVER;
+
     private boolean isAsking;
     private boolean isDraining;
     private boolean isEmpty;
@@ -97,6 +97,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
         } else if (view.online && view.lockHolder >= 0 && ledNanos == RecoveryView.NEVER) {
             ledNanos = view.nowNanos;
         }
+        staysUntilNanos = view.commandDeadlineNanos(ledNanos, staysUntilNanos);
         PoolIntent intent = table.table().intent();
         boolean reboots = intent.isRebooting(view.self)
                 && intent.rebootStamp() == PoolIntent.stamp(intent.rebooting(), view.incarnation);
@@ -104,7 +105,7 @@ public final class LivesetOnlyRecovery implements VmRecovery {
                 && view.online
                 && view.statefileUsable
                 && ledNanos != RecoveryView.NEVER
-                && view.nowNanos - ledNanos >= GRACE_NANOS + view.slowCommandNanos();
+                && view.nowNanos >= staysUntilNanos;
         isEmpty &= isDraining;
         if (isDraining && !isAsking && view.nowNanos - askedNanos >= ASK_NANOS) {
             isAsking = true;

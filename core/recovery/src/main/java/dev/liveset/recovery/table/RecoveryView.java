@@ -13,6 +13,7 @@ public final class RecoveryView {
     /** The timestamp of an event that has never happened. */
     public static final long NEVER = Long.MIN_VALUE / 4;
 
+    private static final long COMMAND_NANOS = 15_000_000_000L;
     private static final int IOS_OF_A_COMMAND = 30;
 
     /** The current time on this host's monotonic clock, in nanoseconds. */
@@ -164,8 +165,15 @@ public final class RecoveryView {
         return lockHolder == self;
     }
 
-    /** Returns how much longer slow storage may take to store a command, and to show the new table to this host. */
-    public long slowCommandNanos() {
-        return IOS_OF_A_COMMAND * slowIoNanos;
+    /**
+     * Returns when the table should show a command that a master could take at {@code begunNanos}. Slow storage extends
+     * that. When it recovers, the command is still under way, so the usual time remains.
+     *
+     * @param formerNanos the last result, or {@link #NEVER}
+     */
+    public long commandDeadlineNanos(long begunNanos, long formerNanos) {
+        return Math.max(
+                begunNanos + COMMAND_NANOS + IOS_OF_A_COMMAND * slowIoNanos,
+                Math.min(formerNanos, nowNanos + COMMAND_NANOS));
     }
 }

@@ -165,6 +165,26 @@ class MaintenanceTest {
     }
 
     @Test
+    void shouldWaitForTheEndOfItsMaintenanceAfterSlowStorageHasRecovered() {
+        RecoveryFixture master = acting(3);
+        done(master, PoolCommand.maintenance(1));
+        RecoveryFixture host = RecoveryFixture.online(1, 3, RecoveryRules.ALL);
+        host.view.online = false;
+        host.command(PoolCommand.hostOn(1));
+        host.view.online = true;
+        host.view.slowIoNanos = 2_000_000_000L;
+        host.follow(0, master.ownTable);
+        host.pass(30_000);
+        assertFalse(host.recovery.isDrained());
+
+        host.view.slowIoNanos = 0;
+        host.pass(14_000);
+        assertFalse(host.recovery.isDrained());
+        host.pass(2_000);
+        assertTrue(host.recovery.isDrained());
+    }
+
+    @Test
     void shouldLeaveOnlyWhenItsVmsAreDown() {
         RecoveryFixture fixture = acting(1);
         run(fixture, vm(ONE, 512, RESTART), 0);
