@@ -198,7 +198,7 @@ class StatefileWorkTest {
     void shouldWriteLastWordsWhenItIsFree() throws Exception {
         assertTrue(thread.attemptLastWords(WORDS, null, 0).await(10, TimeUnit.SECONDS));
         thread.request(new Effect.ReadRegion(0, RegionKind.LAST_WORDS));
-        assertEquals(WORDS, ((Event.RegionRead) next()).lastWords());
+        assertEquals(WORDS, ((Event.RegionRead) next()).content());
     }
 
     @Test

@@ -52,9 +52,6 @@ import java.util.Set;
  * datagrams are signed with the pool's key, like heartbeats. Not thread-safe.
  */
 public final class OrderCodec implements AutoCloseable {
-    /** The length of every command or answer datagram, in bytes. */
-    public static final int DATAGRAM_BYTES = BYTES;
-
     /** Stands in the place of the VM in a maintenance that the pool's targets must not refuse. */
     public static final VmId ANYWAY = new VmId(0, 1);
 

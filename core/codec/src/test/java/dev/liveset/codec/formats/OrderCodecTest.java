@@ -202,7 +202,7 @@ class OrderCodecTest {
             sender.encodeHeartbeat(new HeartbeatMessage(), beat);
             assertFalse(OrderCodec.isOrder(beat));
         }
-        assertNotEquals(PoolCodec.PACKET_BYTES, OrderCodec.DATAGRAM_BYTES);
+        assertNotEquals(PoolCodec.PACKET_BYTES, CommandLayout.BYTES);
     }
 
     @Test

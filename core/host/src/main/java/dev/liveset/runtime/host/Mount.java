@@ -12,9 +12,8 @@ import java.util.List;
  *
  * @param device the number of the underlying device, as {@code major:minor}
  * @param point the mount point
- * @param type the file system type, such as {@code ext4} or {@code nfs4}
  */
-public record Mount(String device, Path point, String type) {
+public record Mount(String device, Path point) {
     /** The type reported for a file system that is not in any mount table. */
     public static final String UNKNOWN = "unknown";
 
@@ -24,7 +23,7 @@ public record Mount(String device, Path point, String type) {
     /** Returns all mounts that this process can see, oldest first; empty on systems other than Linux. */
     public static List<Mount> all() {
         return MountTable.read(TABLE).stream()
-                .map(entry -> new Mount(entry.device(), entry.point(), entry.type()))
+                .map(entry -> new Mount(entry.device(), entry.point()))
                 .toList();
     }
 

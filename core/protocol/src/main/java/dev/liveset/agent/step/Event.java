@@ -180,10 +180,6 @@ public interface Event {
             return (PoolTable) content;
         }
 
-        public LastWords lastWords() {
-            return (LastWords) content;
-        }
-
         @Override
         public void giveTo(Taker taker) {
             taker.take(this);

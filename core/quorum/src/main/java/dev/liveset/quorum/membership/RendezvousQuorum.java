@@ -224,14 +224,6 @@ public final class RendezvousQuorum implements QuorumView {
     }
 
     /**
-     * Handles a heartbeat's ages that are given as an array of milliseconds, with -1 for never. The sender is assumed
-     * to vouch for every host that it hears.
-     */
-    public void onAges(long arrivedNanos, int host, int[] sinceHeartbeatMillis) {
-        silence.majority().onAges(arrivedNanos, host, sinceHeartbeatMillis);
-    }
-
-    /**
      * Handles a usable section from a read that started at {@code beganNanos}. Returns false if the section is older
      * than one already seen, in which case its content is ignored.
      */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.RuleBranch;
 import dev.liveset.statefile.sections.HostSection;
@@ -222,10 +223,12 @@ class RendezvousQuorumTest {
 
     /** Host 2 tells with every beat how long ago it heard host 0, which was for the last time then. */
     private static void tellsForAMinute(QuorumFixture fixture, long heardMillis) {
-        int[] ages = new int[HostSet.MAX_HOSTS];
+        HeartbeatMessage beat = new HeartbeatMessage();
+        beat.hostIndex = 2;
+        beat.phase = Phase.STARTED.ordinal();
         for (long end = fixture.now + 60_000; fixture.now < end; fixture.step()) {
-            ages[0] = (int) Math.max(0, fixture.now - heardMillis);
-            fixture.quorum.onAges(fixture.now * MILLI, 2, ages);
+            beat.sinceHeartbeatMillis[0] = (int) Math.max(0, fixture.now - heardMillis);
+            fixture.quorum.onEcho(fixture.now * MILLI, fixture.now * MILLI, Sightings.NEVER, beat);
         }
     }
 }

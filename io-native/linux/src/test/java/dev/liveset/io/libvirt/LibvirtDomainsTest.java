@@ -158,7 +158,9 @@ class LibvirtDomainsTest {
             assertEquals(CommandResult.OK, adoption.protect(domain, localDisk));
 
             setup.unshare(VM);
-            assertEquals(CommandResult.Status.REFUSED, adoption.protect(domain, localDisk).status());
+            assertEquals(
+                    CommandResult.Status.REFUSED,
+                    adoption.protect(domain, localDisk).status());
             assertEquals(Map.of(), setup.shared());
         }
     }
