@@ -10,6 +10,10 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.examples.CommandRun;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class HostFileTest {
@@ -143,5 +149,24 @@ class HostFileTest {
         assertEquals(1, complaints.size(), complaints::toString);
         assertTrue(complaints.get(0).contains("no host named delta"), complaints::toString);
         assertTrue(complaints.get(0).endsWith("alpha, beta, gamma."), complaints::toString);
+    }
+
+    /** Otherwise the running daemon would move its VMs away for a successor that cannot start. */
+    @ParameterizedTest
+    @ValueSource(strings = {"memory = 1,048,576 MiB", "alert-program = /usr/bin/caf\u00e9", "memroy = 1 GiB"})
+    void shouldNotReplaceARunningDaemonWithOneThatRejectsTheFile(String line) throws IOException {
+        String sound = HostFile.EXAMPLE.replaceAll("(?m)^memory .*\n", "");
+        Path file = Files.writeString(directory.resolve("liveset.conf"), sound + line, StandardCharsets.ISO_8859_1);
+        HostFile.requireUpgradable(file, directory);
+
+        try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            daemon.bind(UnixDomainSocketAddress.of(directory.resolve("control.sock")));
+            String refusal = assertThrows(LivesetException.class, () -> HostFile.requireUpgradable(file, directory))
+                    .getMessage();
+            assertTrue(refusal.startsWith(file + ", line " + (sound.lines().count() + 1)), refusal);
+
+            HostFile.requireUpgradable(file(sound + "memory = 1 TiB"), directory);
+            HostFile.requireUpgradable(directory.resolve("missing.conf"), directory);
+        }
     }
 }

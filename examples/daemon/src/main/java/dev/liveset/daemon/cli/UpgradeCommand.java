@@ -42,7 +42,9 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Option(names = "--restart", description = "Only restart the daemons; install nothing.")
     private boolean restart;
 
-    @Option(names = "--dry-run", description = "Only check that no running host is too old for this version.")
+    @Option(
+            names = "--dry-run",
+            description = "Only check the configuration file, and that no running host is too old for this version.")
     private boolean dryRun;
 
     @Mixin
