@@ -49,13 +49,16 @@ class LibvirtGuestsIT extends HypervisorContract {
     private static final Map<String, LibvirtHypervisor> HYPERVISORS = new LinkedHashMap<>();
     private static final Map<VmId, GuestDisk> DISKS = new LinkedHashMap<>();
     private static final Permit PERMIT = new Permit(64, 1, 0, 1);
+    private static final String PROVOKED = "/h3/|no-such-disk|Broken pipe";
     private static LibvirtMachines machines;
+    private static LibvirtLog log;
     private static ProcessHandle machine;
 
     @BeforeAll
     static void powerOn() throws Exception {
         assumeTrue(LibvirtMachines.missing() == null, LibvirtMachines::missing);
         machines = new LibvirtMachines(directory);
+        log = new LibvirtLog(directory);
         // While the pipe "gate" exists, a start waits inside libvirtd until that pipe is closed.
         Path hook = Files.createDirectories(directory.resolve("h1/etc/hooks")).resolve("qemu");
         Files.writeString(hook, "#!/bin/sh\ncd '" + directory + "'\n[ $2 != prepare ] || [ ! -p gate ] || cat gate\n");
@@ -102,7 +105,9 @@ class LibvirtGuestsIT extends HypervisorContract {
         for (GuestDisk disk : DISKS.values()) {
             assertFalse(disk.ranTwice(), "no guest ran twice at the same time");
         }
-        new LibvirtLog(directory).assertOnly("/h3/|no-such-disk|Broken pipe");
+        if (log != null) {
+            log.assertOnly(PROVOKED);
+        }
     }
 
     private static VmRecord vm(int number) {
@@ -175,12 +180,15 @@ class LibvirtGuestsIT extends HypervisorContract {
     @Test
     void shouldNotRunAVmWhoseStartWasGivenUpWhileLibvirtdHung() throws Exception {
         VmRecord vm = vm(5);
+        log.assertOnly(PROVOKED);
         FutureTask<Void> start = startWhileLibvirtdHangs(vm);
         signal("CONT", libvirtd());
         ExecutionException why = assertThrows(ExecutionException.class, start::get);
         assertTrue(why.getCause().getMessage().startsWith("libvirt did not start the VM: "), why.getMessage());
         assertEquals(Set.of(), firstAnswer(hypervisor()));
         assertEquals(0, DISKS.get(vm.vm()).count(), "it never ran");
+        // The adapter destroys the domain while libvirtd is still connecting to it.
+        log.assertOnly(PROVOKED + "|closed the monitor|while connecting to monitor");
     }
 
     /** Here the request is certainly lost, and virsh repeats it after the start has failed. */
