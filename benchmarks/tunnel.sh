@@ -53,7 +53,7 @@ measure() {
     for ((round = 0; round < ROUNDS; round++)); do
         virsh -q -c "$FROM" create --paused guest.xml >&2
         virsh -q -c "$FROM" migrate --live --p2p guest "${@:2}" >&2
-        virsh -q -c "$TO" domjobinfo guest --completed --rawstats | sed -n 's/^memory_bps=//p'
+        virsh -q -c "$TO" domjobinfo guest --completed --rawstats | sed -n 's/^memory_bps: //p'
         virsh -q -c "$TO" destroy guest >&2
     done | sort -n | awk -v name="$1" '{ speed[NR] = $1 } END { printf "| %s | %d |\n", name, speed[int((NR + 1) / 2)] / 2^20 }'
 }
