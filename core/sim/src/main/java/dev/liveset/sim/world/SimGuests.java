@@ -46,6 +46,9 @@ public final class SimGuests {
     /** The guests that were paused, or have ignored a request to shut down. */
     private final Set<VmId> unableToShutDown = new HashSet<>();
 
+    /** When each guest's last pause for a disk error ended, or {@link Long#MAX_VALUE} while it lasts. */
+    private final Map<VmId, Long> diskPauseEndNanos = new HashMap<>();
+
     private boolean monitored;
 
     SimGuests(SimPool pool) {
@@ -61,9 +64,9 @@ public final class SimGuests {
         unableToShutDown.add(vm);
     }
 
-    /** Whether a stop of the VM that was not forced may rightly have been called off. */
-    boolean mayHaveStayedUp(VmId vm) {
-        return unableToShutDown.contains(vm);
+    /** Whether a stop of the VM that was not forced, and was given at that time, may rightly have been called off. */
+    boolean mayHaveStayedUp(VmId vm, long givenNanos) {
+        return unableToShutDown.contains(vm) || diskPauseEndNanos.getOrDefault(vm, Long.MIN_VALUE) >= givenNanos;
     }
 
     Monitoring monitoring(SimHost host) {
@@ -115,6 +118,7 @@ public final class SimGuests {
 
     void started(VmInstance instance) {
         hung.remove(instance.vm());
+        endDiskPause(instance.vm());
         checkDisk(instance);
         if (has(Kind.PANIC_VM, instance.vm(), instance.host())) {
             crashed.add(instance);
@@ -133,8 +137,13 @@ public final class SimGuests {
     void checkDisk(VmInstance instance) {
         if (has(Kind.LOSE_VM_DISK, instance.vm(), instance.host())
                 && paused.putIfAbsent(instance, pool.queue().now()) == null) {
+            diskPauseEndNanos.put(instance.vm(), Long.MAX_VALUE);
             log(instance, "is paused by a disk error");
         }
+    }
+
+    private void endDiskPause(VmId vm) {
+        diskPauseEndNanos.replace(vm, Long.MAX_VALUE, pool.queue().now());
     }
 
     boolean hasCrashed(VmInstance instance) {
@@ -154,6 +163,7 @@ public final class SimGuests {
     public void resume(VmId vm, SimHost host) {
         VmInstance instance = host.hypervisor().instance(vm);
         if (!has(Kind.LOSE_VM_DISK, vm, host.index()) && paused.remove(instance) != null) {
+            endDiskPause(vm);
             log(instance, "resumes");
         }
     }
