@@ -67,12 +67,27 @@ public final class MountTable {
         }
     }
 
+    private record Parsed(List<String> lines, List<Entry> mounts) {}
+
+    /** The table is read before each look at a share, but rarely changes, and parsing costs more than reading. */
+    private static volatile Parsed last = new Parsed(List.of(), List.of());
+
     private MountTable() {}
 
     /** Returns the entries of a {@code mountinfo} file, oldest first. */
     public static List<Entry> read(Path table) {
+        List<String> lines = lines(table);
+        Parsed parsed = last;
+        if (!parsed.lines.equals(lines)) {
+            parsed = new Parsed(lines, parse(lines));
+            last = parsed;
+        }
+        return parsed.mounts;
+    }
+
+    private static List<Entry> parse(List<String> lines) {
         List<Entry> mounts = new ArrayList<>();
-        for (String line : lines(table)) {
+        for (String line : lines) {
             List<String> fields = List.of(line.split(" ", -1));
             int rest = fields.indexOf("-") + 1;
             if (rest > POINT && fields.size() > rest + 2) {
@@ -85,7 +100,7 @@ public final class MountTable {
                                 List.of(fields.get(rest + 2).split(",", -1)))));
             }
         }
-        return mounts;
+        return List.copyOf(mounts);
     }
 
     /** Returns the lines of a file that names mounts, with one character per byte; none if it cannot be read. */

@@ -80,7 +80,9 @@ public final class Shares {
 
     /** Waits a few seconds for a share that has just stopped answering, and throws at once from then on. */
     public static void requireAnswers(Collection<Path> paths) throws HangException {
-        requireAnswers(paths, mounted(), Shares::ask);
+        if (!paths.isEmpty()) {
+            requireAnswers(paths, mounted(), Shares::ask);
+        }
     }
 
     static void requireAnswers(Collection<Path> paths, Map<Path, MountTable.Entry> unasked, Asker asker)
