@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionException;
 
 /** Admits the machines that ask with an {@link Invitation}. It blocks one of the member's tasks while it does so. */
 public final class JoinService {
-    private static final long LOOK_NANOS = 1_000_000_000L;
+    /** Every member looks at the share this often for as long as it runs. */
+    private static final long LOOK_NANOS = 3_000_000_000L;
 
     private final Member member;
     private final MemberWorld world;
