@@ -24,7 +24,7 @@ public final class HighWaterMark {
         return sequences[host];
     }
 
-    /** Returns this host's last durable manifest, or null if there is none. */
+    /** Returns this host's last durable manifest, a blank one that only keeps a promise, or null. */
     public Manifest manifest() {
         return manifest;
     }

@@ -80,6 +80,11 @@ public record Manifest(
 
     /** Returns the record that a host has in a newly formatted statefile, which lists no VMs. */
     public static Manifest initial(int host) {
+        return initial(host, 0);
+    }
+
+    /** Returns such a record with a promise. */
+    public static Manifest initial(int host, long promisedEpoch) {
         return new Manifest(
                 host,
                 0,
@@ -88,7 +93,7 @@ public record Manifest(
                 0,
                 false,
                 0,
-                0,
+                promisedEpoch,
                 0,
                 List.of(),
                 List.of(),
