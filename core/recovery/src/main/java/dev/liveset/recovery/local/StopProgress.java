@@ -2,6 +2,7 @@ package dev.liveset.recovery.local;
 
 import dev.liveset.recovery.VmStop;
 import dev.liveset.recovery.table.Answer;
+import dev.liveset.recovery.table.RecoveryView;
 
 /** The stop that ends a claim (RECOVERY.md, "States of a claim"). */
 final class StopProgress {
@@ -25,6 +26,7 @@ final class StopProgress {
 
     private State state = State.NONE;
     private Guest guest = Guest.UNASKED;
+    private long beganNanos = RecoveryView.NEVER;
     private long staysUpNanos;
     private VmStop.Reason reason = VmStop.Reason.UNDO;
     private int nextHost = -1;
@@ -41,6 +43,15 @@ final class StopProgress {
         reason = why;
         nextHost = next;
         begin();
+    }
+
+    /** Notes the time, unless the stop has already begun. */
+    void timeBeginning(long nowNanos) {
+        beganNanos = hasBegun() ? beganNanos : nowNanos;
+    }
+
+    long beganNanos() {
+        return beganNanos;
     }
 
     void onCallSucceeded() {
