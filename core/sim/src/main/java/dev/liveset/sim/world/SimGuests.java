@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The faults that leave a host alive but keep a VM from working, and what they have done to the VMs. */
@@ -46,8 +47,8 @@ public final class SimGuests {
     /** The guests that were paused, or have ignored a request to shut down. */
     private final Set<VmId> unableToShutDown = new HashSet<>();
 
-    /** When each guest's last pause for a disk error ended, or {@link Long#MAX_VALUE} while it lasts. */
-    private final Map<VmId, Long> diskPauseEndNanos = new HashMap<>();
+    /** How often a disk error has paused each guest. */
+    private final Map<VmId, Integer> diskPauses = new HashMap<>();
 
     private boolean monitored;
 
@@ -64,9 +65,12 @@ public final class SimGuests {
         unableToShutDown.add(vm);
     }
 
-    /** Whether a stop of the VM that was not forced, and was given at that time, may rightly have been called off. */
-    boolean mayHaveStayedUp(VmId vm, long givenNanos) {
-        return unableToShutDown.contains(vm) || diskPauseEndNanos.getOrDefault(vm, Long.MIN_VALUE) >= givenNanos;
+    /** Tells later whether a stop of the VM that is given now, and is not forced, may rightly have been called off. */
+    BooleanSupplier mayHaveStayedUp(VmId vm) {
+        boolean isPaused = pool.hosts().stream()
+                .anyMatch(host -> paused.containsKey(host.hypervisor().instance(vm)));
+        int pauses = diskPauses.getOrDefault(vm, 0);
+        return () -> unableToShutDown.contains(vm) || isPaused || diskPauses.getOrDefault(vm, 0) > pauses;
     }
 
     Monitoring monitoring(SimHost host) {
@@ -118,7 +122,6 @@ public final class SimGuests {
 
     void started(VmInstance instance) {
         hung.remove(instance.vm());
-        endDiskPause(instance.vm());
         checkDisk(instance);
         if (has(Kind.PANIC_VM, instance.vm(), instance.host())) {
             crashed.add(instance);
@@ -137,13 +140,9 @@ public final class SimGuests {
     void checkDisk(VmInstance instance) {
         if (has(Kind.LOSE_VM_DISK, instance.vm(), instance.host())
                 && paused.putIfAbsent(instance, pool.queue().now()) == null) {
-            diskPauseEndNanos.put(instance.vm(), Long.MAX_VALUE);
+            diskPauses.merge(instance.vm(), 1, Integer::sum);
             log(instance, "is paused by a disk error");
         }
-    }
-
-    private void endDiskPause(VmId vm) {
-        diskPauseEndNanos.replace(vm, Long.MAX_VALUE, pool.queue().now());
     }
 
     boolean hasCrashed(VmInstance instance) {
@@ -163,7 +162,6 @@ public final class SimGuests {
     public void resume(VmId vm, SimHost host) {
         VmInstance instance = host.hypervisor().instance(vm);
         if (!has(Kind.LOSE_VM_DISK, vm, host.index()) && paused.remove(instance) != null) {
-            endDiskPause(vm);
             log(instance, "resumes");
         }
     }
