@@ -22,6 +22,7 @@ import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PlacementRules;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -613,7 +614,7 @@ final class DownReasons {
         }
         return Placements.of(view.picture())
                 .placing(starting.build())
-                .plans(PlacementRules.newcomers(picture.table().vms()), new SearchingPlanner())
+                .plans(PlacementRules.newcomers(picture.table().vms()), new BitSet(), new SearchingPlanner())
                 .stream()
                 .flatMap(plan -> plan.leftOver().stream())
                 .collect(Collectors.toMap(LeftOver::vm, left -> left));

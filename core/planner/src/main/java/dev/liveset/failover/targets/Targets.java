@@ -65,14 +65,16 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
     }
 
     private Optional<CounterExample> example(PlannerPool pool, FailoverPlanner planner) {
-        FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
-        return Stream.of(
-                        promise.simultaneous().counterExample(),
-                        promise.sequential().counterExample(),
-                        weakest(pool))
-                .flatMap(Optional::stream)
+        return Stream.concat(examples(planner.maxHostFailuresToTolerate(pool)), weakest(pool).stream())
                 .filter(loss -> loss.lostHosts().size() <= hostFailures)
                 .findFirst();
+    }
+
+    static Stream<CounterExample> examples(FailoverPromise promise) {
+        return Stream.of(
+                        promise.simultaneous().counterExample(),
+                        promise.sequential().counterExample())
+                .flatMap(Optional::stream);
     }
 
     /** Whether a move that nobody has ordered takes the pool no further from the targets, and costs it no rack. */

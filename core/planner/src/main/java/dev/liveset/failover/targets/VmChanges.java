@@ -159,12 +159,15 @@ public record VmChanges(
             return;
         }
         starts.forEach((index, start) -> pool.set(index, start.vm.with(Protection.UNPROTECTED)));
+        BitSet unprotected = new BitSet();
         for (Change start : due) {
+            unprotected.set(start.index, start.vm.protection() != Protection.PROTECTED);
             PlannerVm waiting = start.vm.with(Protection.PROTECTED);
             pool.set(start.index, onlyAsWanted ? waiting.allowedOn(1L << start.wantedHost) : waiting);
         }
-        FailoverPlan plan =
-                onlyAsWanted ? planner.plan(pool.build(), new BitSet()) : placing.answerIn(pool.build(), planner);
+        FailoverPlan plan = onlyAsWanted
+                ? planner.plan(pool.build(), new BitSet())
+                : placing.startsIn(pool.build(), unprotected, planner);
         due.forEach(start -> pool.set(start.index, start.vm.on(plan.hostOf(start.index))));
         starts.keySet().removeIf(index -> plan.hostOf(index) >= 0);
     }

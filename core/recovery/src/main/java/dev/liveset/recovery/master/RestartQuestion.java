@@ -18,8 +18,9 @@ import java.util.List;
  * @param unreserved the pool without those reservations
  * @param last the VMs that get only the room that the others leave
  * @param urgent the VMs that may take reserved room, because they are protected and have failed
+ * @param unprotected the VMs that need no failover room once they run
  */
-record RestartQuestion(Placing placement, PlannerPool unreserved, BitSet last, BitSet urgent)
+record RestartQuestion(Placing placement, PlannerPool unreserved, BitSet last, BitSet urgent, BitSet unprotected)
         implements Planning.Question<RestartQuestion.Plan> {
     /** @param placements in restart order */
     record Plan(List<Placement> placements, List<LeftOver> leftOver, boolean takesReservedRoom) {}
@@ -37,7 +38,7 @@ record RestartQuestion(Placing placement, PlannerPool unreserved, BitSet last, B
 
     private Plan plan(Placing in, boolean takesReservedRoom, FailoverPlanner planner) {
         Plan all = new Plan(new ArrayList<>(), new ArrayList<>(), takesReservedRoom);
-        for (FailoverPlan plan : in.plans(last, planner)) {
+        for (FailoverPlan plan : in.plans(last, unprotected, planner)) {
             for (RestartWave wave : plan.waves()) {
                 all.placements.addAll(wave.placements());
             }
@@ -60,6 +61,7 @@ record RestartQuestion(Placing placement, PlannerPool unreserved, BitSet last, B
                 && placement.isSameAs(other.placement)
                 && unreserved.equals(other.unreserved)
                 && last.equals(other.last)
-                && urgent.equals(other.urgent);
+                && urgent.equals(other.urgent)
+                && unprotected.equals(other.unprotected);
     }
 }
