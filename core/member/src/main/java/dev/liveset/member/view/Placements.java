@@ -51,7 +51,7 @@ public final class Placements {
 
     /** Returns one problem for each broken rule. */
     List<Problem> brokenRules() {
-        return BrokenRule.in(pool, preferences).stream()
+        return BrokenRule.in(withoutStarts(), preferences).stream()
                 // The rules count a migrating VM on its destination, where it does not run yet.
                 .filter(rule -> rule.vms().stream().allMatch(vm -> pool.vm(vm).incomingHost() < 0))
                 .<Problem>map(rule -> Finding.of(
@@ -63,6 +63,16 @@ public final class Placements {
                         .about(picture.table().vms().get(rule.vms().get(0)))
                         .variant(rule.kind().name()))
                 .toList();
+    }
+
+    /** A VM that only waits for its start on a host does not run there. */
+    private PlannerPool withoutStarts() {
+        List<PoolPicture.Vm> vms = picture.vms();
+        List<Integer> starting = IntStream.range(0, vms.size())
+                .filter(vm -> vms.get(vm).state() == PoolPicture.VmState.STARTS)
+                .boxed()
+                .toList();
+        return starting.isEmpty() ? pool : relaxed(starting, vm -> vm.on(PlannerVm.NO_HOST));
     }
 
     /** Leaves memory out, which a rebalance may free. */

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -145,6 +146,42 @@ class ReasonsTest extends ShippedPool {
         pool.play("power-off h2");
         pass(40);
         assertTrue(listed(Code.OVERCOMMITTED).get(0).advice().startsWith("Bring h2 back"));
+    }
+
+    @Test
+    void shouldCountAHostAsSoonAsItIsBackAndArmed() {
+        begin(3);
+        start("a", 40, "h1");
+        start("b", 40, "h2");
+        pool.await(pool.member("h3").suspend());
+        pass(20);
+        pool.play("power-on h3");
+        int looks = 0;
+        for (int tenth = 0; tenth < 200; tenth++) {
+            pool.run(Duration.ofMillis(100));
+            PoolView view = pool.await(pool.member("h2").view());
+            HostView back = view.host(id("h3")).orElseThrow();
+            if (back.state() == HostView.State.ONLINE && back.armed().orElse(false)) {
+                looks++;
+                assertEquals(OptionalInt.of(1), view.failuresTolerated());
+            }
+        }
+        assertTrue(looks > 0);
+    }
+
+    @Test
+    void shouldJudgeThePlaceOfAStartingVmOnlyWhenItRuns() {
+        begin(2);
+        start("dns1", 4, "h1", "group=1");
+        start("dns2", 4, "h2", "group=1");
+        pool.play("lock-vm-disk 2 for 60", "lose-host h2");
+        for (int look = 0; look < 55; look++) {
+            pass(1);
+            assertEquals(List.of(), listed(Code.VM_MISPLACED));
+        }
+
+        pass(40);
+        assertTrue(listed(Code.VM_MISPLACED).get(0).message().endsWith("share h1."));
     }
 
     @Test
