@@ -146,6 +146,25 @@ class AdmissionControlTest {
     }
 
     @Test
+    void shouldAdmitTheStartOfARestartThatComesAfterTheGuestHasStopped() {
+        run(1, 6, 0);
+        run(2, 6, 1);
+        VmId third = define(3, 6, Protection.RESTART);
+        assertBreaks(Status.DONE, "only 0 host failures", start(third, 2));
+        enforce();
+        done(member.operations().stop(third.uuid()).done());
+        assertBreaks(Status.REFUSED, "only 0 host failures", start(third, 2));
+
+        var unused = MemberAccess.of(member)
+                .host()
+                .requests()
+                .submit(new Command.ForPool(new PoolCommand.StartVm(third, 2, true)));
+        pool.run(Duration.ofSeconds(5));
+
+        assertEquals("h3", pool.hostOf(third.uuid()).orElseThrow().name());
+    }
+
+    @Test
     void shouldRefuseAStartThatBreaksTheTargetForRacks() {
         enforce();
         for (int host = 0; host < 3; host++) {

@@ -50,6 +50,7 @@ class NewPoolTest extends PoolFixture {
         done(operations().admissionControl(true));
 
         assertEquals(Status.REFUSED, protect("more", 1).status());
+        done(operations().restart(vms.get("a")).done());
         done(operations().migrate(vms.get("a"), host("h1")).written());
 
         done(operations().setPool("tolerate", "0"));

@@ -249,15 +249,16 @@ public final class OrderCodec implements AutoCloseable {
         } else if (order instanceof PoolCommand.RemoveVm remove) {
             return put(REMOVE_VM, 0, remove.vm());
         } else if (order instanceof PoolCommand.StartVm start) {
+            putFlag(start.isRestart());
             return put(START_VM, start.preferredHost(), start.vm());
         } else if (order instanceof PoolCommand.ShutdownVm shutdown) {
-            putForce(shutdown.force());
+            putFlag(shutdown.force());
             return put(SHUT_DOWN_VM, 0, shutdown.vm());
         } else if (order instanceof PoolCommand.MoveVm move) {
-            putForce(move.force());
+            putFlag(move.force());
             return put(MOVE_VM, move.toHost(), move.vm());
         } else if (order instanceof PoolCommand.Maintenance maintenance) {
-            putForce(maintenance.force());
+            putFlag(maintenance.force());
             return put(MAINTENANCE, maintenance.host(), maintenance.anyway() ? ANYWAY : null);
         } else if (order instanceof PoolCommand.LeaveForReboot reboot) {
             return put(LEAVE_FOR_REBOOT, reboot.host(), null);
@@ -314,8 +315,8 @@ public final class OrderCodec implements AutoCloseable {
     }
 
     /** An older master ignores this field in these commands. */
-    private void putForce(boolean force) {
-        memory.putLong(COMMAND_INCARNATION, force ? 1 : 0);
+    private void putFlag(boolean flag) {
+        memory.putLong(COMMAND_INCARNATION, flag ? 1 : 0);
     }
 
     private int put(int kind, int number, VmId vm) {
@@ -331,17 +332,17 @@ public final class OrderCodec implements AutoCloseable {
     private PoolCommand getCommand(int kind) {
         int number = (int) memory.getLong(COMMAND_NUMBER);
         VmId vm = new VmId(memory.getLong(COMMAND_VM), memory.getLong(COMMAND_VM + Long.BYTES));
-        boolean force = memory.getLong(COMMAND_INCARNATION) == 1;
+        boolean flag = memory.getLong(COMMAND_INCARNATION) == 1;
         return switch (kind) {
             case ENABLE_HA -> new PoolCommand.EnableHa(number != 0);
             case TOLERATE -> new PoolCommand.SetHostFailuresToTolerate(number);
             case DEFINE_VM, EDIT_VM, DEFINE_WITH_ATTRIBUTES -> getDefinition(kind, number);
             case REMOVE_VM -> new PoolCommand.RemoveVm(vm);
-            case START_VM -> new PoolCommand.StartVm(vm, number);
-            case SHUT_DOWN_VM -> new PoolCommand.ShutdownVm(vm, force);
-            case MOVE_VM -> new PoolCommand.MoveVm(vm, number, force);
+            case START_VM -> new PoolCommand.StartVm(vm, number, flag);
+            case SHUT_DOWN_VM -> new PoolCommand.ShutdownVm(vm, flag);
+            case MOVE_VM -> new PoolCommand.MoveVm(vm, number, flag);
             case CONFIRM_DEAD -> new PoolCommand.ConfirmHostDead(number, memory.getLong(COMMAND_INCARNATION));
-            case MAINTENANCE -> new PoolCommand.Maintenance(number, vm.equals(ANYWAY), force);
+            case MAINTENANCE -> new PoolCommand.Maintenance(number, vm.equals(ANYWAY), flag);
             case LEAVE_FOR_REBOOT -> PoolCommand.leaveForReboot(number);
             case HOST_ON -> PoolCommand.hostOn(number);
             case POOL_OFF -> PoolCommand.poolOff();

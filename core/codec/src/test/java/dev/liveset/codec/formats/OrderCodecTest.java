@@ -96,6 +96,18 @@ class OrderCodecTest {
         }
     }
 
+    @Test
+    void shouldBringTheFlagOfEachOrderOver() {
+        for (PoolCommand command : List.of(
+                new PoolCommand.StartVm(VM, 2, true),
+                new PoolCommand.ShutdownVm(VM, true),
+                new PoolCommand.MoveVm(VM, 2, true),
+                new PoolCommand.Maintenance(2, false, true))) {
+            CommandPacket order = CommandPacket.of(0, 1, 9, 4, TICKET, command);
+            assertEquals(order, master.decode(giver.encode(order), 0));
+        }
+    }
+
     /** The checksums are those of the datagrams that 0.7.0 sends for the same commands. */
     @Test
     void shouldSendEveryOrderAsTheLastReleaseDoes() {

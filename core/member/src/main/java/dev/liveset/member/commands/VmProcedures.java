@@ -13,7 +13,6 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
-import dev.liveset.failover.targets.Gate;
 import dev.liveset.internal.Words;
 import dev.liveset.member.MemberState;
 import dev.liveset.member.PoolOperations;
@@ -35,7 +34,6 @@ import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.VmMove;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
-import dev.liveset.recovery.settings.FirstTable;
 import dev.liveset.recovery.table.PlacementRules;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.PoolTable;
@@ -232,11 +230,11 @@ final class VmProcedures {
             }
             PoolPicture picture = view.picture();
             VmRecord record = picture.table().find(vm);
-            Why refusal = record == null ? Refusal.NO_VM.of(vm) : whyNoRestart(view, picture.vm(record));
+            Why refusal = record == null ? Refusal.NO_VM.of(vm) : whyNoRestart(picture, picture.vm(record));
             if (refusal != null) {
                 return completedFuture(CommandResult.refused(refusal));
             }
-            PoolCommand start = new PoolCommand.StartVm(vm, picture.vm(record).host());
+            PoolCommand start = new PoolCommand.StartVm(vm, picture.vm(record).host(), true);
             return commands.submitUntilDurable(new PoolCommand.ShutdownVm(vm, force))
                     .thenCompose(stop -> switch (stop.status()) {
                         case REFUSED, NOT_MASTER -> completedFuture(stop);
@@ -252,8 +250,7 @@ final class VmProcedures {
         });
     }
 
-    private static Why whyNoRestart(SeenPool view, PoolPicture.Vm vm) {
-        PoolPicture picture = view.picture();
+    private static Why whyNoRestart(PoolPicture picture, PoolPicture.Vm vm) {
         VmRecord record = vm.record();
         if (vm.state() != PoolPicture.VmState.RUNS || !record.isToRunNow()) {
             return Refusal.NOTHING_TO_RESTART.of(
@@ -261,9 +258,6 @@ final class VmProcedures {
         }
         PlannerPool planned = picture.planned();
         int place = picture.table().vms().indexOf(record);
-        if (wouldNotAdmit(view, place)) {
-            return Refusal.BELOW_TARGET.of(record.name());
-        }
         PlannerPool.Builder stopped = planned.toBuilder()
                 .set(place, planned.vm(place).on(PlannerVm.NO_HOST).with(Protection.PROTECTED));
         PlacementRules.newcomers(picture.table().vms()).stream()
@@ -277,27 +271,6 @@ final class VmProcedures {
                                 : picture.lacksWatchdog(vm.host())
                                         ? "Arm the watchdog of " + picture.name(vm.host()) + " first."
                                         : "Check its memory, its allowed hosts and its group.");
-    }
-
-    /** Whether admission control would refuse to start a running VM again. */
-    private static boolean wouldNotAdmit(SeenPool view, int place) {
-        PoolPicture picture = view.picture();
-        Attributes ofPool = picture.table().poolAttributes();
-        Set<Problem.Code> belowTarget = Set.of(Problem.Code.OVERCOMMITTED, Problem.Code.RACK_NOT_TOLERATED);
-        if (!ofPool.isSet(Attribute.ADMISSION_CONTROL)
-                || view.problems().stream().map(Problem::code).noneMatch(belowTarget::contains)) {
-            return false;
-        }
-        PlannerPool now = picture.forMoves();
-        PlannerVm stopped = now.vm(place).on(PlannerVm.NO_HOST).with(Protection.UNPROTECTED);
-        return new Gate(picture.pool().countedHosts(), FirstTable.hasDefaultTarget(ofPool))
-                .check(
-                        new MaintenanceForecast(view).targets(),
-                        () -> now.toBuilder().set(place, stopped).build(),
-                        now,
-                        true,
-                        new SearchingPlanner())
-                .isPresent();
     }
 
     private CompletableFuture<CommandResult> startAgain(VmRecord vm, PoolCommand start, long begunNanos) {

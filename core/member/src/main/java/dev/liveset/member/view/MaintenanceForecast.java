@@ -165,7 +165,7 @@ public final class MaintenanceForecast {
         return HostSet.contains(takenOut, host) && picture.intent().isInMaintenance(host);
     }
 
-    public Targets targets() {
+    Targets targets() {
         return new Targets(
                 table.haEnabled() ? table.hostFailuresToTolerate() : 0,
                 table.haEnabled() && table.poolAttributes().isSet(Attribute.TOLERATE_RACK),

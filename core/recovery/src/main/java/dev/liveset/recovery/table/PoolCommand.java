@@ -122,8 +122,14 @@ public sealed interface PoolCommand {
      * Starts a VM.
      *
      * @param preferredHost the index of the host to use if it has room, or -1 for any host
+     * @param isRestart whether it ends a restart, which adds no load, so that admission control does not check it
      */
-    record StartVm(VmId vm, int preferredHost) implements PoolCommand, OnVm {}
+    record StartVm(VmId vm, int preferredHost, boolean isRestart) implements PoolCommand, OnVm {
+        /** Creates a command that is not part of a restart. */
+        public StartVm(VmId vm, int preferredHost) {
+            this(vm, preferredHost, false);
+        }
+    }
 
     /**
      * Shuts a VM down and keeps it down until the next {@link StartVm}.

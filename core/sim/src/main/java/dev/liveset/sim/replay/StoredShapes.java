@@ -93,6 +93,7 @@ final class StoredShapes {
         added(OutageFacts.class, "listsMembers", false);
         added(OutageFacts.class, "hasLossyCard", false);
         added(PoolCommand.MoveVm.class, "force", false);
+        added(PoolCommand.StartVm.class, "isRestart", false);
         added(PoolConfig.class, "countedHosts", 0L); // See complete.
         added(PoolTable.class, "intent", PoolIntent.NONE);
         added(PoolTable.class, "poolAttributes", Attributes.NONE);

@@ -161,7 +161,7 @@ class ReasonsTest extends ShippedPool {
             pool.run(Duration.ofMillis(100));
             PoolView view = pool.await(pool.member("h2").view());
             HostView back = view.host(id("h3")).orElseThrow();
-            if (back.state() == HostView.State.ONLINE && back.armed().orElse(false)) {
+            if (back.isLive() && back.armed().orElse(false)) {
                 looks++;
                 assertEquals(OptionalInt.of(1), view.failuresTolerated());
             }
