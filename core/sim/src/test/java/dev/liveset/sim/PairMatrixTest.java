@@ -147,6 +147,8 @@ class PairMatrixTest {
                 // A host that has resumed loses the storage before its section says that it has joined.
                 "2/xenserver/outside/resume:h2/storage-path:h2/+0.7",
                 "2/xenserver/outside/resume:h2/storage-path:h2/+1",
+                // The source of a migration is removed before the destination has recorded the arrival.
+                "3/xenserver/pool/maintenance:h2/lossy-card:h2/-14",
                 // A master that is cut off never sees the host join, but must not take its VMs for down.
                 "3/majority/pool/resume:h2/cable:h1/+1",
             })

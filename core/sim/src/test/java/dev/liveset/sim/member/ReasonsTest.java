@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,6 +147,31 @@ class ReasonsTest extends ShippedPool {
         pool.play("power-off h2");
         pass(40);
         assertTrue(listed(Code.OVERCOMMITTED).get(0).advice().startsWith("Bring h2 back"));
+    }
+
+    @Test
+    void shouldRecordTheLossOfAVmThatWasLeavingForAMaintenance() {
+        begin(3);
+        start("db", 4, "h2");
+        pool.play("migration-time 30000");
+        done(operations().beginMaintenance(id("h2")));
+        pass(5);
+        int before = pool.member("h1").journal().history().size();
+        pool.play("lose-host h2");
+        pass(60);
+
+        List<JournalEvent.Type> wanted = List.of(
+                JournalEvent.Type.HOST_FAILED,
+                JournalEvent.Type.VM_LOST,
+                JournalEvent.Type.VM_RESTARTED,
+                JournalEvent.Type.HOST_MAINTENANCE);
+        assertEquals(
+                Set.copyOf(wanted),
+                pool.member("h1").journal().history().stream()
+                        .skip(before)
+                        .map(JournalEvent::type)
+                        .filter(type -> wanted.contains(type) || type.name().startsWith("VM_"))
+                        .collect(Collectors.toSet()));
     }
 
     @Test
