@@ -218,7 +218,8 @@ stage_busy() { its_of "$BUSY"; }
 stage_storage() { its_of "$STORAGE"; }
 
 # A failover among 32 real members on a slow disk.
-stage_large() { slow_tests -pl core/member -am -Dsurefire.includes="$LARGE"; }
+# They share one JVM, and each may take 128 MiB to read the statefile.
+stage_large() { slow_tests -pl core/member -am -Dsurefire.includes="$LARGE" -Dtest.options=-XX:MaxDirectMemorySize=4g; }
 
 # Two emulated Xen hosts.
 stage_xen() { scenarios 'Xen*'; }

@@ -49,9 +49,14 @@ class LargePoolFailoverTest {
 
     @AfterEach
     void closeMembers() {
+        List<Host> powered = powered();
         hosts.forEach(host -> host.power.complete(null)); // One after the other, each would wait for a new master.
         hosts.stream()
-                .map(host -> CompletableFuture.runAsync(host.member::close, task -> new Thread(task).start()))
+                .map(host -> {
+                    var closed = CompletableFuture.runAsync(host.member::close, task -> new Thread(task).start());
+                    // The host that has stood still fences itself, and close() reports its running watchdog.
+                    return powered.contains(host) ? closed : closed.exceptionally(reset -> null);
+                })
                 .toList()
                 .forEach(CompletableFuture::join);
     }
