@@ -69,6 +69,7 @@ final class Balance {
         Set<UUID> moved = new HashSet<>();
         List<Moment.Vm> before = running();
         int tolerated = operator.view().failuresTolerated().orElse(0);
+        boolean wasMoving = false;
         while (kit.now().isBefore(repaired.plus(LIMIT).plus(migration.multipliedBy(moved.size())))) {
             operator.pass(LOOK_SECONDS);
             for (Moment.Vm vm : running()) {
@@ -83,9 +84,12 @@ final class Balance {
             before = running();
             int now = operator.view().failuresTolerated().orElse(0);
             boolean isMoving = operator.view().vms().stream().anyMatch(vm -> vm.state() == VmView.State.MIGRATING);
-            int least = isMoving ? Math.min(tolerated, 1) : tolerated; // During a migration, the target is enough.
+            // During a migration, the target is enough. The master's number may be half a second old.
+            boolean isSettled = !isMoving && !wasMoving;
+            int least = isSettled ? tolerated : Math.min(tolerated, 1);
             judge.require(now >= least, Kind.NEEDLESS_MOVE, "less tolerance", tolerated + " fell to " + now);
-            tolerated = isMoving ? tolerated : now;
+            tolerated = isSettled ? now : tolerated;
+            wasMoving = isMoving;
         }
         neededMove(moved).ifPresent(move -> judge.require(false, Kind.MISSING_MOVE, "after a repair", move));
     }
