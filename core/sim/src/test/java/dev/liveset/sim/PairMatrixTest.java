@@ -41,6 +41,11 @@ class PairMatrixTest {
     }
 
     @Test
+    void noHostJoinsOverALossyLinkThatANewAgentHasHardlyMeasured() {
+        MATRIX.play("2/xenserver/outside/change-key/lossy-card:h1/+7").check();
+    }
+
+    @Test
     void aJoiningHostIsNotReset() {
         PairMatrix matrix = PairMatrix.of(TimingPresets.responsive());
 

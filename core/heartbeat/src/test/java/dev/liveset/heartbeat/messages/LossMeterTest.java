@@ -197,7 +197,18 @@ class LossMeterTest {
         sequence = 10;
         comes(false);
         assertEquals(HOST_1, meter.unfit());
-        send(4, 0);
+        send(6, 0);
+        assertEquals(0, meter.unfit());
+    }
+
+    @Test
+    void shouldAskMoreOfTheFirstFewPackets() {
+        meter.onSent(now);
+        now += 3 * BEAT;
+        sequence = 3;
+        comes(false);
+        assertEquals(HOST_1, meter.unfit(), "one of three can be luck");
+        send(3, 0);
         assertEquals(0, meter.unfit());
     }
 
