@@ -84,7 +84,7 @@ class PlantedBugTest {
                 Arguments.of(PlantedBug.EDIT_REPLACES_THE_VM, 3, 4, "CommandsKept"),
                 Arguments.of(PlantedBug.GONE_NOT_RECORDED, 3, 3, "OneInstance"),
                 Arguments.of(PlantedBug.LEFT_REPORTED_AS_FENCED, 3, 10, "ReportedIsFenced"),
-                Arguments.of(PlantedBug.RESTORE_NOT_NOTICED, 3, 54, "VmsRun"),
+                Arguments.of(PlantedBug.RESTORE_NOT_NOTICED, 3, 425, "VmsRun"),
                 Arguments.of(PlantedBug.ONE_HOST_HOLDS_UP_ALL, 3, 49, "VmsRun"));
     }
 
@@ -402,7 +402,7 @@ class PlantedBugTest {
     void shouldNotCallASilentlyLostCommandSafe() {
         BrokenSimulation broken = PlantedBug.RESTORE_NOT_NOTICED.in(
                 simulation(PlantedBug.RESTORE_NOT_NOTICED, 3).withOperations());
-        long seed = LongStream.range(54, 54 + OPERATION_SEEDS)
+        long seed = LongStream.range(425, 425 + OPERATION_SEEDS)
                 .filter(each -> String.valueOf(broken.run(each).violation()).contains("undone without a warning"))
                 .findFirst()
                 .orElseThrow();
