@@ -40,6 +40,16 @@ file_of_stage() { echo "$results/$(file_name_of_stage).$1"; }
 # usage: record SECONDS RESULT
 record() { echo "$built $*" >"$(file_of_stage result)" || exit; }
 
+# A clone without results starts from the newest table of this version that is in a commit's message.
+restore_results() {
+    local stage row
+    [[ -d $results ]] && return
+    mkdir -p "$results"
+    while read -r stage row; do
+        [[ ! $row =~ ^[0-9a-f]{8,}\+?\ +[0-9]+\  ]] || echo "$row" >"$(file_of_stage result)"
+    done < <(git log -1 --format=%B -E --grep="^(GREEN|RED): .* of $(version) ha")
+}
+
 # Prints the stage's commit, seconds and result. A pass counts only for a commit in the history of the current one.
 result_of_stage() {
     local commit=- seconds=- result='not run'
@@ -140,12 +150,12 @@ check_release() {
     local stage stages built='' job='' status=0 planner_percent=100 tags='any() | none()'
     results=.ci/results/$(version)
     all_stages >/dev/null || return
+    restore_results
     case ${1:-} in
         table) print_table; return ;;
         '') stages=$(open_stages) ;;
         *) stages=$(stages_named "$@") || return 2 ;;
     esac
-    mkdir -p "$results"
     if [[ -s $RUNNING ]] && grep -qsa release "/proc/$(<$RUNNING)/cmdline"; then
         echo "The release check is already running in this clone, as process $(<$RUNNING)." >&2
         return 2
