@@ -175,6 +175,24 @@ class ReasonsTest extends ShippedPool {
     }
 
     @Test
+    void shouldRecordTheLossOfAStoppingVmWithTheFailureOfItsHost() {
+        begin(3);
+        start("db", 4, "h2");
+        pool.play("call-time 8000");
+        operations().restart(vms.get("db"));
+        pass(4);
+        pool.play("lose-host h2");
+        pool.runUntil(() -> isRecorded(JournalEvent.Type.HOST_FAILED));
+        pass(1);
+
+        assertTrue(isRecorded(JournalEvent.Type.VM_LOST), "it would be dropped if the master failed now");
+    }
+
+    private boolean isRecorded(JournalEvent.Type type) {
+        return pool.member("h1").journal().history().stream().anyMatch(event -> event.type() == type);
+    }
+
+    @Test
     void shouldCountAHostAsSoonAsItIsBackAndArmed() {
         begin(3);
         start("a", 40, "h1");
