@@ -442,7 +442,7 @@ public final class RendezvousQuorum implements QuorumView {
 
     @Override
     public long excluded() {
-        return seen.excluded | state.goodbyes.left();
+        return seen.excluded & ~seen.returned | state.goodbyes.left();
     }
 
     @Override

@@ -58,6 +58,9 @@ public final class Sightings {
     final long[] watchdogNanos = new long[HostSet.MAX_HOSTS];
     long lockRequest;
     long excluded;
+    /** The hosts that have joined again, but whose sections may still have the flag from their absence. Only for reports. */
+    long returned;
+
     long starting;
     /**
      * The hosts whose newest incarnation has not been seen to write yet. Their sections are still from an earlier one.
@@ -286,6 +289,9 @@ public final class Sightings {
         readLock(host, section.lockRequest, section.lockGrant);
         watchdogNanos[host] = section.watchdogTimeoutMillis * 1_000_000L;
         excluded = put(excluded, host, section.excluded);
+        if (!section.excluded || inOwn && section.incarnation >= livesetIncarnation[host]) {
+            returned = HostSet.without(returned, host);
+        }
         starting = put(starting, host, section.starting);
         // A host whose writes fail, or whose reads lag, sees its section change, but cannot use the statefile.
         boolean isUnconfirmed = host == self && !besideXhad && (ownWriteFailed || beganNanos == NEVER);
@@ -445,6 +451,7 @@ public final class Sightings {
         if (bootIncarnation > livesetIncarnation[host]) {
             livesetIncarnation[host] = bootIncarnation;
             livesetMachine[host] = bootIncarnation == incarnation[host] ? machine[host] : 0;
+            returned = put(returned, host, !besideXhad);
         }
         restarted = HostSet.without(restarted, host);
     }

@@ -188,6 +188,23 @@ class ReasonsTest extends ShippedPool {
         assertTrue(isRecorded(JournalEvent.Type.VM_LOST), "it would be dropped if the master failed now");
     }
 
+    @Test
+    void shouldReportTheFailureOfAHostThatHasJustReturned() {
+        begin(3);
+        start("db", 4, "h3");
+        pool.await(pool.member("h3").suspend());
+        pass(40);
+        pool.play("power-on h3");
+        pool.runUntil(() -> view().host(id("h3")).orElseThrow().isLive());
+        assertEquals(HostView.State.ONLINE, view().host(id("h3")).orElseThrow().state());
+        pool.play("lose-host h3");
+        pass(60);
+
+        assertEquals(HostView.State.OFFLINE, view().host(id("h3")).orElseThrow().state());
+        assertTrue(isRecorded(JournalEvent.Type.HOST_FAILED));
+        assertTrue(isRecorded(JournalEvent.Type.VM_RESTARTED));
+    }
+
     private boolean isRecorded(JournalEvent.Type type) {
         return pool.member("h1").journal().history().stream().anyMatch(event -> event.type() == type);
     }
