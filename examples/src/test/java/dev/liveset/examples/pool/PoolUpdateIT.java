@@ -65,12 +65,12 @@ class PoolUpdateIT {
             setsid sh -c 'sleep 1; rm $0.up; kill -9 $(cat $0.pid); rm -f $0.run/*; sleep 1; boot $0' $1 >/dev/null 2>&1 &
             """;
 
-    /** Runs a command with apt's settings and database from the folder {@code apt}. Its packages write only to /srv. */
+    /** Runs a command with apt's settings and database from the folder {@code apt}. Its packages write only to /etc/opt. */
     private static final String WITH_APT = """
             #!/bin/sh
             unset DEBIAN_FRONTEND DEBIAN_PRIORITY APT_CONFIG DPKG_FORCE http_proxy
             exec unshare --mount sh -ec '
-                for place in /srv /etc/apt /etc/dpkg /var/lib/dpkg /var/lib/apt /var/cache /var/log; do
+                for place in /etc/opt /etc/apt /etc/dpkg /var/lib/dpkg /var/lib/apt /var/cache /var/log; do
                     mount -n --bind apt$place $place
                 done; exec "$@"' sh "$@"
             """;
@@ -89,18 +89,18 @@ class PoolUpdateIT {
     /** Installs version 1, edits a file, and publishes a new kernel, a new version of that file, and a question. */
     private static final String PACKAGES = """
             set -e; umask 022
-            mkdir -p archive gamma.var/apt apt/{srv,etc/dpkg,etc/apt/{apt.conf.d,preferences.d,sources.list.d}} \\
+            mkdir -p archive gamma.var/apt apt/{etc/opt,etc/dpkg,etc/apt/{apt.conf.d,preferences.d,sources.list.d}} \\
                 apt/var/{lib/dpkg/{info,updates},lib/apt/lists/partial,cache/{apt/archives/partial,debconf},log/apt}
             : >apt/var/lib/dpkg/status
             echo 'Acquire::Retries "0"; APT::Sandbox::User "root";' >apt/etc/apt/apt.conf
             echo "deb [trusted=yes] file:$PWD/archive ./" >apt/etc/apt/sources.list
             for version in 1 2; do
-                mkdir -p virt_$version/{DEBIAN,srv}
-                echo "# default $version" >virt_$version/srv/virt.conf; echo /srv/virt.conf >virt_$version/DEBIAN/conffiles
+                mkdir -p virt_$version/{DEBIAN,etc/opt}
+                echo "# default $version" >virt_$version/etc/opt/virt.conf; echo /etc/opt/virt.conf >virt_$version/DEBIAN/conffiles
             done
             publish kernel-1 1; publish kernel 1 kernel-1; publish virt 1; publish asking 1
             with-apt sh -c 'apt-get update && apt-get -y install kernel virt asking'
-            echo 'listen_tls = 1' >>apt/srv/virt.conf
+            echo 'listen_tls = 1' >>apt/etc/opt/virt.conf
             mkdir -p asking_2/DEBIAN
             printf '%s\\n' 'Template: asking/restart' 'Type: boolean' 'Description: Restart?' >asking_2/DEBIAN/templates
             printf '%s\\n' '#!/bin/sh' '. /usr/share/debconf/confmodule' 'db_input critical asking/restart' \\
@@ -260,7 +260,7 @@ class PoolUpdateIT {
                 shell.type("with-apt dpkg-query -W -f '${Package} ${Version} ${db:Status-Abbrev}, '")
                         .text()
                         .replace(" ,", ","));
-        assertHas(Files.readString(directory.resolve("apt/srv/virt.conf")), "listen_tls");
+        assertHas(Files.readString(directory.resolve("apt/etc/opt/virt.conf")), "listen_tls");
         assertHas(Files.readString(directory.resolve("gamma.var/liveset-update.log")), "Setting up kernel-2");
     }
 
