@@ -18,7 +18,7 @@ import java.util.List;
  *     being removed
  * @param hbdomain the hosts whose heartbeats this host hears, including itself
  * @param sfdomain the hosts that this host sees writing to the statefile
- * @param excluded the hosts that the statefile marks as having left the pool, unless they were seen to join since
+ * @param excluded the hosts that the statefile marks as having left the pool, unless they have joined and failed since
  * @param statefileAccess whether this host can access the statefile
  * @param sr2 whether the pool is running although all hosts have lost the statefile; the manual calls this survival
  *     rule 2

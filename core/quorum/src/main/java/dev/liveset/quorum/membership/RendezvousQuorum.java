@@ -442,7 +442,9 @@ public final class RendezvousQuorum implements QuorumView {
 
     @Override
     public long excluded() {
-        return seen.excluded & ~seen.returned | state.goodbyes.left();
+        // A return counts only once the statefile has it, but a host that is lost before then has not left cleanly.
+        long lost = seen.returned & ~(currentLiveset() & hbdomain());
+        return seen.excluded & ~lost | state.goodbyes.left();
     }
 
     @Override

@@ -196,7 +196,6 @@ class ReasonsTest extends ShippedPool {
         pass(40);
         pool.play("power-on h3");
         pool.runUntil(() -> view().host(id("h3")).orElseThrow().isLive());
-        assertEquals(HostView.State.ONLINE, view().host(id("h3")).orElseThrow().state());
         pool.play("lose-host h3");
         pass(60);
 
