@@ -36,7 +36,8 @@ class AdviceIT extends OperatorStory {
         String vm = "a-name-so-long-that-the-remedy-would-not-fit-into-a-reason";
         protect(vm);
         stop(vm);
-        pair.type("h1", "rm -r images/" + vm + "/.liveset*");
+        // Both copies of the stamp must go at once, or a host restores one from the other.
+        pair.type("h1", "cd images && mv %1$s stamped && mkdir -m755 %1$s && mv stamped/disk.qcow2 %1$s".formatted(vm));
         startAsAdvised(vm, "does not see the disks");
 
         Files.writeString(shared(vm, ".run"), "<liveset-run");
