@@ -164,6 +164,38 @@ class AdmissionControlTest {
         assertEquals("h3", pool.hostOf(third.uuid()).orElseThrow().name());
     }
 
+    /** Leaves an unprotected VM that should be running on h3, but has failed to start. */
+    private VmId failToStart(int number, long gib) {
+        VmId vm = define(number, gib, Protection.UNPROTECTED);
+        pool.play("fail-calls h3 for 100");
+        done(start(vm, 2));
+        pool.run(Duration.ofMinutes(5));
+        assertTrue(pool.hostOf(vm.uuid()).isEmpty());
+        return vm;
+    }
+
+    @Test
+    void shouldAdmitAnotherTryOfAFailedStartBelowTheTarget() {
+        VmId failed = failToStart(1, 1);
+        run(2, 6, 0);
+        run(3, 6, 1);
+        assertBreaks(Status.DONE, "only 0 host failures", start(define(4, 6, Protection.RESTART), 2));
+        enforce();
+
+        assertBreaks(Status.REFUSED, "only 0 host failures", start(define(5, 1, Protection.UNPROTECTED), 2));
+        done(member.operations().start(failed.uuid()).done());
+    }
+
+    @Test
+    void shouldRefuseAnotherTryOfAFailedStartThatWouldBreakTheTarget() {
+        enforce();
+        VmId failed = failToStart(1, 4);
+        run(2, 6, 0);
+        run(3, 6, 1);
+
+        assertBreaks(Status.REFUSED, "only 0 host failures", start(failed, 2));
+    }
+
     @Test
     void shouldRefuseAStartThatBreaksTheTargetForRacks() {
         enforce();

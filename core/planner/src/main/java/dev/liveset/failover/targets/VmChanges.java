@@ -29,8 +29,13 @@ public record VmChanges(
      * A VM as it should be. If it has no host, it starts.
      *
      * @param wantedHost where it should start or move to if there is room; negative for no such wish
+     * @param isRetry whether this starts a VM that should be running already
      */
-    public record Change(int index, PlannerVm vm, int wantedHost) {}
+    public record Change(int index, PlannerVm vm, int wantedHost, boolean isRetry) {
+        public Change(int index, PlannerVm vm, int wantedHost) {
+            this(index, vm, wantedHost, false);
+        }
+    }
 
     /**
      * Returns what each change breaks, by the index of its VM, up to the first one that breaks anything. It tries all
@@ -76,8 +81,9 @@ public record VmChanges(
     private boolean addsLoad(Change change) {
         PlannerVm now = placing.pool().vm(change.index);
         boolean isProtected = change.vm.protection() == Protection.PROTECTED;
-        // A VM that waits for a host is in the pool already, and an edit of it is no start.
+        // A VM that waits for a host or has failed to start is in the pool already, and an edit of it is no start.
         boolean starts = change.vm.host() == PlannerVm.NO_HOST
+                && !change.isRetry
                 && pending.stream().noneMatch(waiting -> waiting.index == change.index);
         return starts
                 || change.vm.memoryMib() > now.memoryMib()
