@@ -83,6 +83,18 @@ class NightsTest {
         assertEquals(List.of(), new UpdateNight(20270088).play(true).harms());
     }
 
+    /** In this night, the master crashes between the last check and the note of the next host's turn. */
+    @Test
+    void shouldBeginNoHostAfterWaitingForANewMaster() {
+        assertEquals(List.of(), new UpdateNight(570000005).play(true).harms());
+    }
+
+    /** In this night, the operator starts a VM as advised, while the pool still misses its target. */
+    @Test
+    void shouldAdmitTheStartThatItHasAdvised() {
+        assertEquals(List.of(), new UpdateNight(570000017).play(true).harms());
+    }
+
     private static long[] seeds(String usual) {
         String[] range = System.getProperty("liveset.nights", usual).split("-", 2);
         return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))

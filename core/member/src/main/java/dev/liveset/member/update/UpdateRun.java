@@ -403,6 +403,9 @@ public final class UpdateRun {
         String unnoted;
         try {
             unnoted = write();
+            if (step() == Step.TAKEN_OUT) {
+                check(); // If the master has just died, the write has waited for the next one.
+            }
         } catch (LivesetException e) {
             stage = before;
             throw e;
