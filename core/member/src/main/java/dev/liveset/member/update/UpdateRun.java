@@ -183,13 +183,7 @@ public final class UpdateRun {
         guard.onTurn(host, view);
         boolean reboots = false;
         if (step() != Step.RETURNING || isOut) {
-            String boot = ask(() -> patcher.bootId(host));
-            empty(view);
-            if (!boot.equals(ask(() -> patcher.bootId(host)))) {
-                throw failure(host.name() + " has restarted while it was emptied. Find out why before you resume.");
-            }
-            requireEmpty();
-            enter(Stage.PATCHING);
+            prepareForPatch(view);
             ask(() -> {
                 patcher.patch(host);
                 return null;
@@ -236,7 +230,8 @@ public final class UpdateRun {
         }
     }
 
-    private void empty(SeenPool view) throws InterruptedException {
+    private void prepareForPatch(SeenPool view) throws InterruptedException {
+        String boot = ask(() -> patcher.bootId(host));
         if (options.reboots) {
             requireNoOtherGuests(view, ask(() -> patcher.runningGuests(host)));
         }
@@ -253,6 +248,11 @@ public final class UpdateRun {
                 await(() -> calls.pool.operations().awaitMaintenance(host.id()), HostView.State.ENTERING_MAINTENANCE);
                 check();
             }
+            if (!boot.equals(ask(() -> patcher.bootId(host)))) {
+                throw failure(host.name() + " has restarted while it was emptied. Find out why before you resume.");
+            }
+            requireEmpty();
+            enter(Stage.PATCHING);
         } catch (LivesetException e) {
             // The pool needs this host more than ever if another has failed, and no patch has touched it yet.
             Optional<String> cause = guard.objection(calls.view(), List.of());

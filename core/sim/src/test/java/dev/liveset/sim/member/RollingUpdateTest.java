@@ -300,6 +300,18 @@ class RollingUpdateTest implements Patcher {
         assertRefused(update(), "h3 is not online");
     }
 
+    @Test
+    void shouldGiveBackAnUnpatchedHostIfTheMasterFailsJustBeforeThePatch() {
+        String master = view().master().orElseThrow().name();
+        String other = master.equals("h2") ? "h3" : "h2";
+        during.put("emptied " + other, () -> pool.play("lose-host " + master));
+
+        assertStops(update().hosts(ids(other)), "no longer online: " + master, "which has not been updated");
+
+        assertSteps("");
+        assertFalse(view().host(other).orElseThrow().isInMaintenance());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"EMPTYING", "RETURNING"})
     void shouldOutwaitALongBackup(Stage stage) {
@@ -582,6 +594,8 @@ class RollingUpdateTest implements Patcher {
     public String bootId(HostView host) throws IOException {
         if (facts.contains("unreachable " + host.name())) {
             throw new IOException("No route");
+        } else if (during.containsKey("emptied " + host.name()) && host.isInMaintenance()) {
+            during.remove("emptied " + host.name()).run();
         }
         return "boot " + pool.host(host.id()).boots();
     }
