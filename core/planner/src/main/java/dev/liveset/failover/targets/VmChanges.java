@@ -81,7 +81,7 @@ public record VmChanges(
     private boolean addsLoad(Change change) {
         PlannerVm now = placing.pool().vm(change.index);
         boolean isProtected = change.vm.protection() == Protection.PROTECTED;
-        // A VM that waits for a host or has failed to start is in the pool already, and an edit of it is no start.
+        // A VM that waits for a host, or should run and is down, is in the pool already, so an edit of it is no start.
         boolean starts = change.vm.host() == PlannerVm.NO_HOST
                 && !change.isRetry
                 && pending.stream().noneMatch(waiting -> waiting.index == change.index);

@@ -58,7 +58,10 @@ public final class Sightings {
     final long[] watchdogNanos = new long[HostSet.MAX_HOSTS];
     long lockRequest;
     long excluded;
-    /** The hosts that have joined again, but whose sections may still have the flag from their absence. Only for reports. */
+    /**
+     * The hosts that have joined again, but whose sections may still have the flag from their absence. No rule of
+     * membership reads this.
+     */
     long returned;
 
     long starting;
