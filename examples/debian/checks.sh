@@ -64,6 +64,9 @@ host_of() {
     echo "${found[0]}"
 }
 
+# usage: runs_only_on GUEST HOST   False during a migration, when two machines have a process.
+runs_only_on() { [[ $(host_of "$1" 2>/dev/null) == "$2" ]]; }
+
 other_than() { if [[ $1 == alpha ]]; then echo beta; else echo alpha; fi; }
 
 has_passed() { (($(counter "$1" "$2") > $3)); }
