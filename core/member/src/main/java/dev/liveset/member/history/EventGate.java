@@ -56,6 +56,11 @@ final class EventGate {
         return position;
     }
 
+    /** Lets the entries of earlier processes pass. If they waited again, a new reader would take them for new. */
+    synchronized void beginAt(long loadedPosition) {
+        position = Math.max(position, loadedPosition);
+    }
+
     boolean needsManifests() {
         return wait == Wait.FOR_MANIFESTS;
     }
