@@ -51,7 +51,7 @@ enum Fault {
             machine.storageHangs(false);
         }
     },
-    /** The statefile's disk is unplugged. The machine's kernel releases it after a few seconds. */
+    /** The statefile's disk, or the cable to its NFS server, is unplugged. Releasing a disk takes a few seconds. */
     STORAGE_PULLED(41, true, VerdictCode.STATEFILE_LOST) {
         @Override
         void strike(Machine machine) {

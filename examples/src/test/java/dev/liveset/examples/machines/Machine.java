@@ -93,7 +93,11 @@ final class Machine implements AutoCloseable {
     }
 
     void network(boolean plugged) {
-        control.ask("set_link", "{\"name\": \"nic\", \"up\": " + plugged + "}");
+        cable(MachineHardware.CARD, plugged);
+    }
+
+    private void cable(String card, boolean plugged) {
+        control.ask("set_link", "{\"name\": \"" + card + "\", \"up\": " + plugged + "}");
     }
 
     /** Makes I/O on the statefile's disk hang, or lets the pending I/O complete. */
@@ -131,9 +135,11 @@ final class Machine implements AutoCloseable {
         storageFails = fails;
     }
 
-    /** Unplugs the statefile's disk, or plugs it in. The guest takes a few seconds to release it. */
+    /** Unplugs the statefile's disk or the cable to its server, or plugs it in. Releasing a disk takes seconds. */
     void storage(boolean plugged) {
-        if (plugged) {
+        if (hardware.isOnNfs()) {
+            cable(MachineHardware.STORAGE_CARD, plugged);
+        } else if (plugged) {
             control.ask("device_add", "{" + MachineHardware.STATEFILE_DEVICE + "}");
         } else {
             control.ask("device_del", "{\"id\": \"sf-disk\"}");

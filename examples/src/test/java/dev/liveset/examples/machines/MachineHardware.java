@@ -20,11 +20,17 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
     static final String STATEFILE_DEVICE = "\"driver\": \"virtio-blk-pci\", \"id\": \"sf-disk\", \"bus\": \"sf-slot\","
             + " \"drive\": \"sf\", \"share-rw\": true, \"write-cache\": \"off\", \"serial\": \"sf\"";
 
+    static final String CARD = "nic";
+    static final String STORAGE_CARD = "storage-nic";
+
     /** Java would use newer instructions if the CPU had them, and they are slow to emulate. */
     private static final String CPU = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+cx16";
 
     /** Kernel features that only cost an emulator time. With random addresses, it translates each program again. */
     private static final String THRIFT = "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests audit=0";
+
+    private static final String README = "readme";
+    private static final int NFS_SERVER = 9;
 
     private static final String XEN = "xen";
     private static final String XEN_OPTIONS =
@@ -37,17 +43,28 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
 
     /** A host of a pool whose network is a multicast group with this port on the loopback device. */
     static MachineHardware host(MachineImage image, Path directory, int number, int port) {
-        List<String> devices = ownDisks(image, directory, number);
-        disk(devices, "vms", directory.resolve("vms"), "read-only=off");
-        devices.addAll(words("-device virtio-blk-pci,drive=vms,share-rw=on,write-cache=off,serial=vms"));
+        List<String> devices = hostDisks(image, directory, number);
         // The statefile's node lies on top of the file's node, so that a failing node can be inserted between them.
         disk(devices, "sf-file", directory.resolve("statefile"), "read-only=off");
         devices.addAll(words("-blockdev driver=raw,node-name=sf,file=sf-file"));
         devices.addAll(words("-device pcie-root-port,id=sf-slot,chassis=1"));
         devices.addAll(List.of("-device", "{" + STATEFILE_DEVICE + "}"));
-        devices.addAll(words("-netdev socket,id=net,mcast=230.9.9.9:" + port + ",localaddr=127.0.0.1"));
-        devices.addAll(words("-device virtio-net-pci,netdev=net,id=nic,romfile=,mac=52:54:00:09:00:0" + number));
+        devices.addAll(card(CARD, 0, number, port));
         return new MachineHardware(directory, number, HOST_MEMORY_MIB, "host", devices);
+    }
+
+    /** A host for the README's example. It has no disk for the statefile, but a second card for the NFS server. */
+    static MachineHardware readmeHost(MachineImage image, Path directory, int number, int port) {
+        List<String> devices = hostDisks(image, directory, number);
+        devices.addAll(card(CARD, 0, number, port));
+        devices.addAll(card(STORAGE_CARD, 1, number, port));
+        return new MachineHardware(directory, number, 2 * HOST_MEMORY_MIB, README, devices);
+    }
+
+    /** The NFS server of those hosts. It keeps its files in memory. */
+    static MachineHardware nfsServer(Path directory, int port) {
+        List<String> card = card(STORAGE_CARD, 1, NFS_SERVER, port);
+        return new MachineHardware(directory, NFS_SERVER, HOST_MEMORY_MIB, "nfs", card);
     }
 
     /** Returns the same host with Xen, and with a directory that all hosts share. Its watchdog is Xen's own. */
@@ -96,6 +113,10 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
         return "h" + number;
     }
 
+    boolean isOnNfs() {
+        return task.equals(README);
+    }
+
     Path file(String ending) {
         return file(directory, number, ending);
     }
@@ -123,6 +144,20 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
         }
         command.addAll(devices);
         return command;
+    }
+
+    /** A card on one of the pool's networks. These count from 0, and their ports from the pool's port. */
+    private static List<String> card(String id, int network, int number, int port) {
+        return words("-netdev socket,id=net" + network + ",mcast=230.9.9.9:" + (port + network)
+                + ",localaddr=127.0.0.1 -device virtio-net-pci,netdev=net" + network + ",id=" + id
+                + ",romfile=,mac=52:54:00:09:0" + network + ":0" + number);
+    }
+
+    private static List<String> hostDisks(MachineImage image, Path directory, int number) {
+        List<String> devices = ownDisks(image, directory, number);
+        disk(devices, "vms", directory.resolve("vms"), "read-only=off");
+        devices.addAll(words("-device virtio-blk-pci,drive=vms,share-rw=on,write-cache=off,serial=vms"));
+        return devices;
     }
 
     private static List<String> ownDisks(MachineImage image, Path directory, int number) {

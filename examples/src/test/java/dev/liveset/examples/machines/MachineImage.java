@@ -72,10 +72,13 @@ final class MachineImage implements HostImage {
         return APP;
     }
 
-    /** The host's local disk records a passed fire drill. */
     @Override
     public MachineHardware host(Path directory, int number, int port) throws IOException {
-        MachineHardware hardware = MachineHardware.host(this, directory, number, port);
+        return drilled(MachineHardware.host(this, directory, number, port));
+    }
+
+    /** Gives the host a local disk that records a passed fire drill. */
+    MachineHardware drilled(MachineHardware hardware) throws IOException {
         Files.copy(PROVEN_STATE, hardware.file(".state"), StandardCopyOption.REPLACE_EXISTING);
         return hardware;
     }

@@ -40,12 +40,12 @@ final class MachinePool implements AutoCloseable {
     /** The host keeps reporting that it stays out while the command's JVM starts. */
     private static final double LET_IN_SECONDS = 15;
 
-    private static final int BLANK_DISK_BYTES = 32 << 20;
     private static final long ROOM = 256L << 20;
 
     private final Timeline timeline;
     private double letInSeconds;
     private final List<Machine> machines = new ArrayList<>();
+    private final Optional<Machine> nfsServer;
     private final WriteRecord record;
     private final Thread shutdownHook = new Thread(this::endMachines);
     /** Where the disks and sockets of the machines are. */
@@ -63,15 +63,14 @@ final class MachinePool implements AutoCloseable {
         String text =
                 "pool = Machines\ngeneration = 5eed0000-0000-4000-8000-000000000001\nvms = 100\n" + timings + hostLines;
         // The machines see the file as a device, without a key beside it.
-        text += image.createsItsPool() ? "" : "key-file = none\n";
+        text += "key-file = none\n";
         image.writeInitrd(directory.resolve("initrd"), text + "statefile = serial:sf\n");
-        if (image.createsItsPool()) {
-            Files.write(directory.resolve("statefile"), new byte[BLANK_DISK_BYTES]);
-        } else {
+        int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
+        nfsServer = image.nfsServer(directory, port).map(hardware -> new Machine(hardware, timeline));
+        if (nfsServer.isEmpty()) {
             format(Files.writeString(directory.resolve("pool.conf"), text + "statefile = statefile\n"));
         }
         record = WriteRecord.create(directory.resolve("vms"));
-        int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
         for (int number = 1; number <= hosts; number++) {
             machines.add(new Machine(image.host(directory, number, port), timeline));
         }
@@ -154,11 +153,14 @@ final class MachinePool implements AutoCloseable {
     }
 
     void powerOn() {
-        machines.stream().filter(machine -> !machine.hasPower()).forEach(Machine::powerOn);
+        Stream.concat(nfsServer.stream(), machines.stream())
+                .filter(machine -> !machine.hasPower())
+                .forEach(Machine::powerOn);
     }
 
     private void endMachines() {
         machines.forEach(Machine::powerOff);
+        nfsServer.ifPresent(Machine::powerOff);
         if (directory != null && directory.startsWith("/dev/shm")) {
             try {
                 deleteFiles(directory);

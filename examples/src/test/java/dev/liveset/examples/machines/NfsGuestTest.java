@@ -1,6 +1,7 @@
 package dev.liveset.examples.machines;
 
 import dev.liveset.io.NfsGuest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 class NfsGuestTest {
     private static final int SECONDS = 180;
 
-    /** The machine has no mountd, so the script fills the kernel's tables of clients and exports itself. */
     private static final String SCRIPT = """
             for module in nfsd nfsv4; do /bin/busybox modprobe $module; done
             /bin/busybox ip link set lo up
@@ -21,13 +21,8 @@ class NfsGuestTest {
             /bin/busybox mount -t nfsd nfsd /proc/fs/nfsd
             /bin/busybox truncate -s 8M /export/statefile
             /bin/busybox cat >/tmp/serve <<'END'
-            echo '-3 +4' >/proc/fs/nfsd/versions
-            echo 10 >/proc/fs/nfsd/nfsv4gracetime
-            echo 'tcp 2049' >/proc/fs/nfsd/portlist
-            echo 'nfsd 127.0.0.1 2147483647 all' >/proc/net/rpc/auth.unix.ip/channel
-            echo 'all /export 2147483647 9218 0 0 0' >/proc/net/rpc/nfsd.export/channel
-            echo 'all 1 \\x00000000 2147483647 /export' >/proc/net/rpc/nfsd.fh/channel
-            echo 4 >/proc/fs/nfsd/threads
+            set -- 127.0.0.1
+            EXPORT
             END
             /bin/sh /tmp/serve
             /jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx48m dev.liveset.io.NfsGuest
@@ -37,8 +32,9 @@ class NfsGuestTest {
     @Test
     void shouldReportEveryRejectedWriteAndOutlastASlowOrAbsentServer(@TempDir Path directory) throws Exception {
         MachineImage.assumeKernelModule("nfsd");
+        String script = SCRIPT.replace("EXPORT", Files.readString(MachineImage.SOURCES.resolve("nfs-export")));
         try (ScriptedMachine machine = ScriptedMachine.start(
-                "nfs", MachineHardware.standalone(directory, List.of()), NfsGuest.class, SCRIPT)) {
+                "nfs", MachineHardware.standalone(directory, List.of()), NfsGuest.class, script)) {
             machine.expect("full export: 0 of 600 writes returned", SECONDS);
             machine.expect("with room again: 600 of 600 writes returned", SECONDS);
             machine.expect("beside a slow read: the heartbeat is stored", SECONDS);

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The README's example creates its pool on a blank disk, and protects its VM with the machines' hardware watchdogs. */
+/** The README's example creates its pool on an NFS share, and protects its VM with the machines' hardware watchdogs. */
 @Tag("release")
 class ReadmeExampleE2E {
     private static final String VM = "db1";

@@ -2,6 +2,8 @@ package dev.liveset.examples.machines;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,14 +37,16 @@ record ReadmeImage(MachineImage linux, Path files, String classPath, Path archiv
     }
 
     @Override
-    public boolean createsItsPool() {
-        return true;
+    public Optional<MachineHardware> nfsServer(Path directory, int port) {
+        return Optional.of(MachineHardware.nfsServer(directory, port));
     }
 
     @Override
     public void writeInitrd(Path initrd, String poolFile) throws Exception {
         Path root = Files.createDirectories(initrd.resolveSibling("root"));
-        Files.copy(MachineImage.SOURCES.resolve("readme"), root.resolve("readme"));
+        for (String script : List.of("readme", "nfs-server", "nfs-export")) {
+            Files.copy(MachineImage.SOURCES.resolve(script), root.resolve(script));
+        }
         Files.writeString(
                 root.resolve("example"),
                 "files=" + files + " classes=" + classPath + " archive=" + archive + " drills=" + drills + "\n");
@@ -52,7 +56,6 @@ record ReadmeImage(MachineImage linux, Path files, String classPath, Path archiv
 
     @Override
     public MachineHardware host(Path directory, int number, int port) throws Exception {
-        MachineHardware host = linux.host(directory, number, port);
-        return new MachineHardware(directory, number, 2 * host.memoryMib(), "readme", host.devices());
+        return linux.drilled(MachineHardware.readmeHost(linux, directory, number, port));
     }
 }
