@@ -4,7 +4,7 @@
 
     <groupId>dev.liveset</groupId>
     <artifactId>liveset</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0-SNAPSHOT</version>
     <packaging>pom</packaging>
 
     <name>Liveset</name>
