@@ -167,7 +167,7 @@ class ArchitectureTest {
             Map.entry("runtime.metrics", PROTOCOL_AND_CODEC),
             Map.entry("runtime.support", and(PROTOCOL_AND_CODEC, "runtime.metrics")),
             Map.entry("runtime.net", HOST_BASE),
-            Map.entry("runtime.files", Set.of()),
+            Map.entry("runtime.files", Set.of("runtime.support")),
             Map.entry("runtime.state", and(HOST_BASE, "runtime.files")),
             Map.entry("runtime.calls", and(HOST_BASE, "recovery.moves")),
             Map.entry("runtime.fate", and(HOST_BASE, "observer")),

@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.UUID;
 
 /** Replaces files so that a reader sees either the old or the new content. The new file is private by default. */
 public final class AtomicFiles {
@@ -42,21 +43,25 @@ public final class AtomicFiles {
         publish(
                 file,
                 draft -> Files.setPosixFilePermissions(
-                        Files.write(draft, content), PosixFilePermissions.fromString(mode)),
+                        SharedFile.write(draft, content), PosixFilePermissions.fromString(mode)),
                 draft -> {});
     }
 
     /**
      * Like {@link #publish(Path, byte[], String)}, with more control.
      *
-     * @param write fills a draft that only its owner can read, and sets its permissions
+     * @param write fills a draft that only its owner can read, with {@link SharedFile#write}, and sets its permissions
      * @param lastCheck runs when the draft is durable, and throws to keep the old file
      */
     public static void publish(Path file, Step write, Step lastCheck) throws IOException {
-        Path draft = Files.createTempFile(directoryOf(file), ".liveset", ".tmp");
+        Path draft = directoryOf(file).resolve(".liveset" + UUID.randomUUID() + ".tmp");
+        SharedFile.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)
+                .close();
         try {
             write.run(draft);
-            sync(draft);
+            try (SharedFile written = SharedFile.open(draft)) {
+                written.sync();
+            }
             lastCheck.run(draft);
             rename(draft, file);
         } finally {

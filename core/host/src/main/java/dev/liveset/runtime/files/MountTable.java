@@ -57,6 +57,11 @@ public final class MountTable {
             return type.matches(".*(ceph|gluster).*") || source.matches("/dev/d?rbd[/\\d].*");
         }
 
+        /** Returns whether this is NFS 4, whose locks and delegations have a lease. */
+        public boolean isNfs4() {
+            return type.equals("nfs4") || (type.equals("nfs") && option("vers").startsWith("4"));
+        }
+
         /** Returns the value of an option, or an empty string. */
         public String option(String name) {
             return options.stream()

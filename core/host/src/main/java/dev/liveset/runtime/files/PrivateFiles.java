@@ -30,7 +30,11 @@ public final class PrivateFiles {
 
     /** Like {@link FileChannel#open(Path, OpenOption...)}. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
-        return FileChannel.open(file, Set.of(options), mode(file, "rw-------"));
+        return FileChannel.open(file, Set.of(options), fileMode(file));
+    }
+
+    static FileAttribute<?>[] fileMode(Path file) {
+        return mode(file, "rw-------");
     }
 
     /** Writes the file in place. {@link AtomicFiles} has the ways that survive a crash. */
