@@ -21,6 +21,26 @@ public final class CardSuspicion {
     }
 
     /**
+     * Takes over the suspicion of the previous agent. The resume record does not name the former members in the
+     * evidence, so this host's own slot stands for them: no packet ever clears that link.
+     *
+     * @param members the other members
+     */
+    public void inherit(long members, int self) {
+        evidence = HostSet.with(members, self);
+        losses.inherit(evidence);
+    }
+
+    /**
+     * Returns whether the next agent must {@link #inherit} the suspicion. A host that is only starting does not count
+     * here, because its own card may be the reason why it is not heard.
+     */
+    public boolean isEstablished(long nowNanos, long members) {
+        long peers = HostSet.size(members) == 1 ? members | evidence : members;
+        return losses.isLossyWithAll(nowNanos, peers, quietNanos);
+    }
+
+    /**
      * Updates the evidence, and returns whether it points to this host's card.
      *
      * @param members the other members

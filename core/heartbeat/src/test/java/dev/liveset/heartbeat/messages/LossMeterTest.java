@@ -52,6 +52,39 @@ class LossMeterTest {
         assertFalse(meter.isLossy(now, HOST_1));
     }
 
+    /** Replaces the agent of a host that has run for long, and lets the next packet of host 1 come. */
+    private void resumeAfterSilence(int millis) {
+        sequence = 1_000;
+        meter.resume(now, HOST_1, new int[] {0, millis});
+        meter.onSent(now);
+        send(1, 0);
+    }
+
+    @Test
+    void shouldCountThePacketsThatThePreviousAgentHasMissed() {
+        resumeAfterSilence(2_000);
+        assertTrue(meter.isLossy(now, HOST_1));
+    }
+
+    @Test
+    void shouldFindNoLossOnALinkThatThePreviousAgentHasJustHeard() {
+        resumeAfterSilence(150);
+        assertFalse(meter.isLossy(now, HOST_1));
+    }
+
+    @Test
+    void shouldHandOnASuspicionWhoseOtherWitnessHasLeft() {
+        CardSuspicion card = new CardSuspicion(meter, 15 * BEAT);
+        card.inherit(HOST_1, 0);
+        send(20, 2);
+        assertTrue(card.isAtFault(now, HOST_1, HOST_1));
+        assertTrue(card.isEstablished(now, HOST_1));
+
+        send(64, 0);
+        assertFalse(card.isAtFault(now, HOST_1, HOST_1));
+        assertFalse(card.isEstablished(now, HOST_1));
+    }
+
     @Test
     void shouldWantNoMoreWhileAllOrNearlyAllPacketsCome() {
         send(100, 0);

@@ -25,7 +25,7 @@ public final class OutageFacts {
     /** The start time of this host's latest write that was read back, or {@link Sightings#NEVER} if unknown. */
     public long readBackNanos = Sightings.NEVER;
 
-    /** Whether every link to another member was losing packets. A new agent would measure that too late for a round. */
+    /** Whether every link to another member was lossy or quiet. A new agent would measure that too late for a round. */
     public boolean hasLossyCard;
 
     /** Copies all values from the other instance into this one. */
