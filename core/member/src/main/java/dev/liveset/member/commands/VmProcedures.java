@@ -256,7 +256,7 @@ final class VmProcedures {
             return Refusal.NOTHING_TO_RESTART.of(
                     record.name(), record.desiredRunning() ? "Wait until it runs." : "Start it instead.");
         }
-        PlannerPool planned = picture.planned();
+        PlannerPool planned = picture.forMoves(); // A trial pool starts VMs without a watchdog too.
         int place = picture.table().vms().indexOf(record);
         PlannerPool.Builder stopped = planned.toBuilder()
                 .set(place, planned.vm(place).on(PlannerVm.NO_HOST).with(Protection.PROTECTED));
@@ -269,6 +269,7 @@ final class VmProcedures {
                         picture.isCordoned(vm.host())
                                 ? "Uncordon " + picture.name(vm.host()) + " first."
                                 : picture.lacksWatchdog(vm.host())
+                                                && !planned.host(vm.host()).enabled()
                                         ? "Arm the watchdog of " + picture.name(vm.host()) + " first."
                                         : "Check its memory, its allowed hosts and its group.");
     }
