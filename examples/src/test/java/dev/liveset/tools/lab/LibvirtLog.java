@@ -26,6 +26,9 @@ public final class LibvirtLog {
     private static final Pattern OF_A_RACE = Pattern.compile(
             "must not be NULL|only on the source host|domain is not running|no longer running|^qemuMonitorIO|^virNetSocket(Read|Write)Wire");
 
+    /** A daemon probes its hook when it starts and when libvirtd has restarted, but must not do so at every poll. */
+    private static final Pattern OF_A_PROBE = Pattern.compile("liveset-hook-probe");
+
     private static final int MOST_RACES = 15;
 
     private final Path directory;
@@ -51,9 +54,10 @@ public final class LibvirtLog {
                 .map(line -> line.split(": error : ", 2)[1])
                 .filter(isProvoked.or(OF_THE_LAB.asPredicate()).negate())
                 .toList();
+        Predicate<String> isOccasional = OF_A_RACE.asPredicate().or(OF_A_PROBE.asPredicate());
         return errors.stream()
                 .distinct()
-                .filter(error -> !OF_A_RACE.matcher(error).find() || Collections.frequency(errors, error) > MOST_RACES)
+                .filter(error -> !isOccasional.test(error) || Collections.frequency(errors, error) > MOST_RACES)
                 .toList();
     }
 

@@ -3,24 +3,47 @@ package dev.liveset.io.libvirt;
 import dev.liveset.LivesetException;
 import dev.liveset.internal.IoReason;
 import dev.liveset.io.libvirt.binding.LibvirtException;
+import dev.liveset.io.libvirt.checks.HookProbe;
 import dev.liveset.io.libvirt.checks.StartHook;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import dev.liveset.io.machine.XenHost;
 import dev.liveset.member.Problem;
+import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the hook installed, and the adapter's files private. What would let a VM run twice is an error while the host is
  * set up. Later it is only reported, because a process that refused to take over would leave the watchdog to fire.
  */
 final class HostCare {
+    private static final String NOT_IN_EFFECT =
+            "The libvirt hook, which keeps a VM from being started twice, is not in effect: ";
+
+    /** How long the set-up waits for a probe. A later result is a warning. */
+    private static final long PROBE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How far the proof has got that this libvirtd can run the hook. */
+    private enum Proof {
+        DUE,
+        UNDER_WAY,
+        /** The hook has run, or the operator has been told why it is not called. */
+        DONE,
+        /** The hook was removed. It stays away until libvirtd restarts, or an operator installs it. */
+        FAILED
+    }
+
     private final LibvirtHost host;
     private final StartHook hook;
     private final boolean installsHook;
 
     private boolean isHookCurrent;
-    private boolean isHookLoaded = true;
+    private Proof proof = Proof.DUE;
+    private volatile HookProbe.BlockedException failure;
+    /** The last connection on which libvirtd has sent events; 0 before the first. */
+    private long session;
+
     private boolean hasCaughtUp;
 
     /** @param installsHook if false, only a hook that is already there is kept up to date */
@@ -37,7 +60,7 @@ final class HostCare {
             if (xendomains.isPresent()) {
                 throw new LivesetException(LivesetException.Code.INVALID_CONFIG, xendomains.get());
             }
-            keepHook();
+            requireHook();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
@@ -46,9 +69,12 @@ final class HostCare {
     }
 
     static String trouble(IOException e) {
+        String without = "do without the hook: withoutHook() in Java, no-hook in the daemon's settings.";
+        if (e instanceof HookProbe.BlockedException) {
+            return NOT_IN_EFFECT + e.getMessage() + ". Or " + without;
+        }
         return "The libvirt hook, which keeps a VM from being started twice, cannot be installed or updated: "
-                + IoReason.of(e) + ". Run Liveset as root, or do without the hook: withoutHook() in Java, no-hook in"
-                + " the daemon's settings.";
+                + IoReason.of(e) + ". Run Liveset as root, or " + without;
     }
 
     private Optional<String> xendomains() throws IOException {
@@ -57,32 +83,89 @@ final class HostCare {
         return enabled.map(problem -> problem.message() + " " + problem.advice());
     }
 
-    private synchronized void writeHook() throws IOException {
+    /**
+     * Installs the hook if it is missing, and has it probed on another thread, because libvirtd and other hooks may be
+     * slow. Throws for as long as the hook cannot be in effect.
+     */
+    void keepHook() throws IOException {
+        if (beginProbe()) {
+            DaemonThreads.startOnce("libvirt-hook-probe", this::probe, null);
+        }
+    }
+
+    /** Asks for a new probe, because a policy can change while libvirtd runs. */
+    synchronized void onHookFailed() {
+        proof = proof == Proof.DONE ? Proof.DUE : proof;
+    }
+
+    /** Writes the hook if necessary, and returns whether the caller must {@link #probe} it. */
+    private synchronized boolean beginProbe() throws IOException {
+        if (proof == Proof.UNDER_WAY) {
+            return false;
+        }
         boolean isInstalled = hook.isInstalled();
+        if (hasLibvirtdRestarted() || (proof == Proof.FAILED && isInstalled)) {
+            proof = Proof.DUE;
+        }
+        if (proof == Proof.FAILED) {
+            throw failure;
+        }
         if (isInstalled ? !isHookCurrent : installsHook && hook.seesLibvirtd()) {
             hook.write();
             isHookCurrent = true;
-            isHookLoaded &= isInstalled;
+            isInstalled = true;
+            proof = Proof.DUE;
         }
-    }
-
-    /** Installs the hook if it is missing, and makes libvirtd load it as soon as that answers. */
-    synchronized void keepHook() throws IOException, InterruptedException {
-        writeHook();
-        if (!isHookLoaded && answers()) {
-            hook.load();
-            isHookLoaded = true;
-            if (host.paths.root().getNameCount() > 0) {
-                host.pool.warn(null, "The libvirt hook is installed, but takes effect only when you reload libvirtd.");
-            }
-        }
-    }
-
-    private boolean answers() throws InterruptedException {
-        try {
-            return host.libvirtd.ask(connection -> true);
-        } catch (LibvirtException e) {
+        if (proof != Proof.DUE || !isInstalled || !hook.seesLibvirtd()) {
             return false;
+        }
+        proof = Proof.UNDER_WAY;
+        return true;
+    }
+
+    private boolean hasLibvirtdRestarted() {
+        long former = session;
+        long now = host.libvirtd.eventSession();
+        session = now == 0 ? former : now;
+        return former != 0 && session != former;
+    }
+
+    private void probe() {
+        Proof result = Proof.DUE;
+        try {
+            new HookProbe(host.libvirtd, hook)
+                    .prove()
+                    .ifPresent(why -> host.pool.warn(null, NOT_IN_EFFECT + why + "."));
+            result = Proof.DONE;
+        } catch (HookProbe.BlockedException e) {
+            failure = e;
+            result = Proof.FAILED;
+        } catch (LibvirtException e) {
+            // The probe is repeated until libvirtd answers.
+        } catch (IOException e) {
+            host.pool.warn(null, trouble(e));
+            result = Proof.DONE;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            endProbe(result);
+        }
+    }
+
+    private synchronized void endProbe(Proof result) {
+        proof = result;
+        notifyAll();
+    }
+
+    /** Like {@link #keepHook}, but waits for the result. */
+    private synchronized void requireHook() throws IOException, InterruptedException {
+        keepHook();
+        long until = System.nanoTime() + PROBE_NANOS;
+        for (long left = PROBE_NANOS; proof == Proof.UNDER_WAY && left > 0; left = until - System.nanoTime()) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        if (proof == Proof.FAILED) {
+            throw failure;
         }
     }
 

@@ -22,8 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +43,7 @@ class HostCareTest {
         LibvirtLibrary.assume();
         libvirtd = new LibvirtLinks(TestDriver.URI, Duration.ofMinutes(1), Map.of());
         Files.createDirectories(root.resolve("run/libvirt"));
+        Files.createDirectories(root.resolve("var/lib/libvirt"));
     }
 
     @AfterEach
@@ -72,13 +75,51 @@ class HostCareTest {
         care(false).keepHook();
         assertFalse(Files.exists(root.resolve("etc")));
 
-        care(true).keepHook();
+        care(true).setUp();
         assertEquals("rwx--x--x", mode(root.resolve(HOOK)));
-        assertTrue(warnings.get(0).contains("reload libvirtd"), warnings::toString);
+        assertTrue(warnings.get(0).contains("Restart libvirtd"), warnings::toString);
 
         write(HOOK, "old", "rwxr-xr-x");
-        care(false).keepHook();
+        care(false).setUp();
         assertTrue(Files.readString(root.resolve(HOOK)).contains("Installed by Liveset"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLetThePoolsOwnStartPassAHookThatIsInstalledMeanwhile() throws Exception {
+        StartHook hook = new StartHook(new LibvirtPaths(root, "qemu:///system"));
+        VmId vm = new VmId(1, 2);
+        hook.grant(StartHook.Kind.STARTING, vm);
+
+        care(true).setUp();
+        hook.guard(Set.of(vm));
+        assertEquals(0, prepare(vm));
+
+        hook.withdraw(StartHook.Kind.STARTING, vm);
+        assertEquals(1, prepare(vm));
+    }
+
+    /** Calls the hook as libvirt does before a start, with its paths below the root. */
+    private int prepare(VmId vm) throws Exception {
+        String script = Files.readString(root.resolve(HOOK)).replaceAll("/(var|run|etc)/", root + "$0");
+        Path xml = Files.writeString(root.resolve("domain.xml"), "<domain><uuid>" + vm + "</uuid></domain>");
+        return new ProcessBuilder("sh", "-c", script, "hook", "db", "prepare")
+                .redirectInput(xml.toFile())
+                .start()
+                .waitFor();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLeaveNoPermitForAHookThatIsInstalledAfterAStart() throws Exception {
+        StartHook hook = new StartHook(new LibvirtPaths(root, "qemu:///system"));
+        VmId vm = new VmId(1, 2);
+        hook.grant(StartHook.Kind.STARTING, vm);
+        hook.withdraw(StartHook.Kind.STARTING, vm);
+
+        care(true).setUp();
+        hook.guard(Set.of(vm));
+        assertEquals(1, prepare(vm));
     }
 
     @Test
@@ -130,7 +171,7 @@ class HostCareTest {
         Files.createSymbolicLink(root.resolve("domains/.marks/link"), image);
 
         HostCare care = care(true);
-        care.keepHook();
+        care.setUp();
         care.catchUp();
 
         for (Path file : open) {
