@@ -94,12 +94,14 @@ stage_libraries() { slow_tests -Dsurefire.excludes="$SIMULATIONS,$DRIVERS,$LARGE
 
 # Real daemons: failovers, the operator's guide, xapi, a short soak, and the upgrade.
 stage_processes() {
-    local released older=''
-    # Only a release has the time to build 0.6.0, whose upgrade must be refused.
-    [[ $tags == '!release' ]] || older=$(.ci/released-jar 87b17ce15) || return
+    local released older='' step=''
+    # Only a release has the time to build 0.6.0, whose upgrade must be refused, and 0.7.0, which is its next step.
+    if [[ $tags != '!release' ]]; then
+        older=$(.ci/released-jar 87b17ce15) && step=$(.ci/released-jar ee37998e0) || return
+    fi
     released=$(.ci/released-jar) &&
-        slow_its -Dliveset.released.jar="$released" -Dliveset.older.jar="$older" -Dit.forks=3 \
-            -Dfailsafe.excludes="$LIBVIRT,$TAKEOVERS,$STORAGE,$ENDURANCE,$BUSY"
+        slow_its -Dliveset.released.jar="$released" -Dliveset.older.jar="$older" -Dliveset.step.jar="$step" \
+            -Dit.forks=3 -Dfailsafe.excludes="$LIBVIRT,$TAKEOVERS,$STORAGE,$ENDURANCE,$BUSY"
 }
 
 # Real libvirt daemons, with their disks, recipes and random days.

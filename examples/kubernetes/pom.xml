@@ -51,6 +51,15 @@
         </dependency>
     </dependencies>
 
+    <build>
+        <plugins>
+            <!-- Runs ReleasedProgramsIT. -->
+            <plugin>
+                <artifactId>maven-failsafe-plugin</artifactId>
+            </plugin>
+        </plugins>
+    </build>
+
     <profiles>
         <!-- The jar to deploy. Other builds do not spend the time to pack the Kubernetes client. -->
         <profile>

@@ -33,6 +33,15 @@
         </dependency>
     </dependencies>
 
+    <build>
+        <plugins>
+            <!-- Runs ReleasedProgramsIT. -->
+            <plugin>
+                <artifactId>maven-failsafe-plugin</artifactId>
+            </plugin>
+        </plugins>
+    </build>
+
     <profiles>
         <!-- With -Dmaven.test.skip nobody builds the test jars. -->
         <profile>

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -42,33 +41,25 @@ class ReleasedProgramsIT {
 
     @Test
     void shouldCompileUnchanged() throws IOException {
-        compile(source -> source);
+        compile();
     }
 
     @Nested
     @Tag("release")
     class Running extends VmServiceIT {
-        /** The changelog lists this as a break: a keeper that kills only processes must know that they are the VMs. */
         @BeforeEach
-        void takeTheUpgradeStep() throws IOException {
-            compile(source -> source.contains("runsVmsAsChildren")
-                    ? source
-                    : source.replace(
-                            "implements Hypervisor {",
-                            "implements Hypervisor { public boolean runsVmsAsChildren() { return true; }"));
+        void takeTheReleasedSample() throws IOException {
+            compile();
             String classPath = String.join(File.pathSeparator, build.toString(), released + "/resources", LIBRARIES);
             program = List.of("-cp", classPath, "org.example.service.VmService");
         }
     }
 
-    private void compile(UnaryOperator<String> edit) throws IOException {
+    private void compile() throws IOException {
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-parameters", "-cp", LIBRARIES, "-d", build.toString()));
         try (Stream<Path> files = Files.walk(released.resolve("java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = Files.writeString(build.resolve(file.getFileName()), edit.apply(Files.readString(file)));
-                arguments.add(copy.toString());
-            }
+            files.filter(Files::isRegularFile).map(Path::toString).forEach(arguments::add);
         }
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));

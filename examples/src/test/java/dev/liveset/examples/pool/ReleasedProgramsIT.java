@@ -30,8 +30,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * A program that follows the user docs of the last release keeps working. This compiles that release's guides and samples
- * against today's libraries, and lets that release's own tests run them. The Spring sample needs other libraries, so its
- * project has a test of this name too.
+ * against today's libraries, and lets that release's own tests run them. The samples for Spring, QEMU and Kubernetes need
+ * other libraries, so their projects each have a test of this name too.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(
@@ -67,16 +67,16 @@ class ReleasedProgramsIT {
     @Test
     void shouldRunTheDemoAndTheReplacedModules() throws Exception {
         Path consumer = examples.resolve("consumer");
-        // The package "scheduler" of these tests builds a bare LivesetHost, which the changelog lists as a break.
-        String tests = "src/test/java/org/example/stack/";
-        compile(
-                consumer,
-                "src/main/java/org",
-                tests + "demo",
-                tests + "modules",
-                tests + "EmbeddingTest.java",
-                tests + "Redeployment.java");
+        compile(consumer, "src/main/java/org", "src/test/java");
         runTests(List.of(), consumer, "org.example.stack.demo.DemoTest", "org.example.stack.modules.ModulesTest");
+    }
+
+    @Test
+    @Tag("release")
+    void shouldRunTheServiceOfTheFiveModules() throws Exception {
+        Path consumer = examples.resolve("consumer");
+        compile(consumer, "src/main/java/org", "src/test/java");
+        runTests(List.of(), consumer, "org.example.stack.modules.SingletonServiceTest");
     }
 
     @Test

@@ -40,6 +40,9 @@ class UpgradeIT {
     /** The jar of 0.6.0, from which a running pool cannot upgrade. */
     private static final String OLDER_JAR = "liveset.older.jar";
 
+    /** The jar of 0.7.0, which is the first step of such a pool. */
+    private static final String STEP_JAR = "liveset.step.jar";
+
     private static final String POOL = """
             pool       = Trial
             generation = 6f1c8a52-6a3e-4c53-9a9b-0d0f3c9a1b79
@@ -145,16 +148,24 @@ class UpgradeIT {
             named = OLDER_JAR,
             matches = ".+",
             disabledReason = "needs 0.6.0: -Dliveset.older.jar=$(.ci/released-jar 87b17ce15)")
+    @EnabledIfSystemProperty(
+            named = STEP_JAR,
+            matches = ".+",
+            disabledReason = "needs 0.7.0: -Dliveset.step.jar=$(.ci/released-jar ee37998e0)")
     void anOlderPoolIsRefusedWithoutAResetAndUpgradesInSteps() throws Exception {
         install("older", System.getProperty(OLDER_JAR));
+        install("step", System.getProperty(STEP_JAR));
         startPool("older");
         assertUpgradeOfBetaIsRefused("[a-z]+");
 
-        restart("beta", "released");
+        restart("beta", "step");
         assertUpgradeOfBetaIsRefused("(alpha|gamma)");
 
-        restart("alpha", "released");
-        restart("gamma", "released");
+        restart("alpha", "step");
+        restart("gamma", "step");
+        for (String host : List.of("alpha", "beta", "gamma")) {
+            restart(host, "released");
+        }
         upgrade("beta");
         assertInstances(1);
     }
