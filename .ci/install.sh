@@ -73,6 +73,7 @@ install_for() {
             install_for takeovers
             install_optional curl curl
             install_optional as binutils
+            install_optional groff groff-base
             install_optional chromedriver chromium chromium-driver
             install_optional stonith_admin pacemaker pacemaker-cli-utils
             install_optional swtpm_setup swtpm swtpm-tools ovmf

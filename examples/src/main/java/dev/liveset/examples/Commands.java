@@ -238,6 +238,7 @@ final class Commands {
 
     /** These settings reach only the subcommands that the parser already has. */
     private static CommandLine configured(CommandLine tool) {
+        HelpSection.install(tool);
         ErrorHandler errors = new ErrorHandler();
         return tool.setExpandAtFiles(false) // "@web" is a name, not a file of arguments.
                 .setCaseInsensitiveEnumValuesAllowed(true)

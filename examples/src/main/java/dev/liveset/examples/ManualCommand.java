@@ -44,9 +44,14 @@ final class ManualCommand implements Runnable {
         command.subcommands().values().stream().distinct().forEach(below -> section(out, below.getCommandSpec()));
     }
 
-    /** Escapes what roff would interpret: backslashes, leading dots and hyphens. */
+    /** Escapes what roff would interpret: backslashes and leading dots, and the characters that it would typeset for prose. */
     private static String roff(String text) {
-        String plain = text.replace("\\", "\\e").replace("-", "\\-");
-        return plain.startsWith(".") || plain.startsWith("'") ? "\\&" + plain : plain;
+        String plain = text.replace("\\", "\\e")
+                .replace("-", "\\-")
+                .replace("'", "\\(aq")
+                .replace("`", "\\(ga")
+                .replace("^", "\\(ha")
+                .replace("~", "\\(ti");
+        return plain.startsWith(".") ? "\\&" + plain : plain;
     }
 }
