@@ -4,7 +4,7 @@
 readonly STAGE_SECONDS=7200
 readonly RUNNING=.ci/results/pid
 
-# These are left out unless they are named. CONTRIBUTING says which change calls for which.
+# These are left out unless they are named. paths.txt says which change calls for which.
 readonly LONG_STAGES=(years:{51-75,76-100} days:{13-25,26-50,51-75,76-100} endurance
     machines:{BusyOuterMachine,RandomFaults} debian:{advice,faults,guests,nfs3})
 
@@ -50,14 +50,18 @@ restore_results() {
     done < <(git log -1 --format=%B -E --grep="^(GREEN|RED): .* of $(version) ha")
 }
 
-# Prints the stage's commit, seconds and result. A pass counts only for a commit in the history of the current one.
+# Prints the stage's commit, seconds and result. A pass counts only for a commit in the history of the current one, and
+# only while no file that the stage covers has changed since.
 result_of_stage() {
-    local commit=- seconds=- result='not run'
+    local commit=- seconds=- result='not run' changed
     [[ -s $(file_of_stage result) ]] && read -r commit seconds result <"$(file_of_stage result)"
     if [[ $result == passed && $commit == *+ ]]; then
         result='passed, but with uncommitted changes'
     elif [[ $result == passed ]] && ! git merge-base --is-ancestor "$commit" HEAD 2>/dev/null; then
         result='passed, but on another branch'
+    elif [[ $result == passed ]]; then
+        changed=$(changed_files "$commit" HEAD | stages_of_files outdates "$stage") || changed=' the history'
+        [[ -z $changed ]] || result="outdated: ${changed#* } has changed"
     fi
     echo "$commit $seconds $result"
 }
@@ -65,20 +69,20 @@ result_of_stage() {
 open_stages() {
     local stage
     for stage in $(release_stages); do
-        [[ $(result_of_stage) == *' passed' ]] || echo "$stage"
+        [[ $(result_of_stage | cut -d' ' -f3-) == passed ]] || echo "$stage"
     done
 }
 
 print_table() {
-    local stage commit seconds result open format='%-30s %-10s %7s  %s\n'
+    local stage commit seconds result open=0 format='%-30s %-10s %7s  %s\n'
     printf "\n$format" Stage Commit Seconds Result
     for stage in $(release_stages); do
         read -r commit seconds result < <(result_of_stage)
         printf "$format" "$stage" "$commit" "$seconds" "$result"
+        [[ $result == passed ]] || ((++open))
     done
-    open=$(open_stages | wc -l)
     if ((open)); then
-        echo "RED: $open of $(release_stages | wc -l) stages of $(version) have not passed. The logs are in $results."
+        echo "RED: $open of $(release_stages | wc -l) stages of $(version) have not passed, or are outdated. The logs are in $results."
         return 1
     elif [[ $(commit) == *+ ]]; then
         echo "RED: every stage has passed, but this clone has uncommitted changes."
