@@ -95,11 +95,23 @@ public final class SharedFile implements AutoCloseable {
     /** Writes the file in place, and makes it private if it is new. {@link AtomicFiles} has ways that survive a crash. */
     public static Path write(Path file, byte[] content) throws IOException {
         try (SharedFile open = open(file, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
-                open.writeAt(bytes, bytes.position());
-            }
+            open.writeAll(content);
         }
         return file;
+    }
+
+    /** Replaces the beginning of an existing file, and returns when that would outlast a power cut. */
+    public static void overwrite(Path file, byte[] content) throws IOException {
+        try (SharedFile open = open(file, WRITE)) {
+            open.writeAll(content);
+            open.sync();
+        }
+    }
+
+    private void writeAll(byte[] content) throws IOException {
+        for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
+            writeAt(bytes, bytes.position());
+        }
     }
 
     private int writeAt(ByteBuffer from, long offset) throws IOException {

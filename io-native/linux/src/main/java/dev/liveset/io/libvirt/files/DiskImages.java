@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt.files;
 
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,6 +70,13 @@ public final class DiskImages {
         } catch (InvalidPathException e) {
             return Optional.empty();
         }
+    }
+
+    /** A file does not count as deleted if its whole directory is missing, because the storage may not be mounted. */
+    static boolean isDeleted(String image) {
+        return path(image)
+                .filter(file -> Shares.answers(file) && Files.notExists(file) && Files.isDirectory(file.getParent()))
+                .isPresent();
     }
 
     static boolean isOfDevices(Path path) {

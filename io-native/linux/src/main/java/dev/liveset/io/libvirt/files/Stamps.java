@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt.files;
 
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
+import dev.liveset.runtime.files.SharedFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
 /**
  * Shows that a path means the same storage as on the VM's last host, which the type of a file system cannot. The host that
  * runs the VM writes a random stamp next to its disks, UEFI variables and TPM state, and into the {@link RunRecord}. A host
- * that finds another stamp may be looking at an old copy.
+ * that finds another stamp may be looking at an old copy. {@link StampCounts} cover the time between two stamps.
  */
 public final class Stamps {
     static final String DISKS = "disks";
@@ -29,6 +30,7 @@ public final class Stamps {
     private static final String DIRECTORY = ".liveset";
 
     private static final int MOST_LINKS = 40;
+    private static final int MOST_BYTES = 1024;
 
     /**
      * The location of some state.
@@ -37,7 +39,11 @@ public final class Stamps {
      * @param key names it in the record, and is the same on every host
      * @param stampFiles copies of its stamp, of which any one counts
      */
-    record Place(String what, String key, Path path, List<Path> stampFiles) {}
+    record Place(String what, String key, Path path, List<Path> stampFiles) {
+        Path countFile() {
+            return stampFiles.get(0).resolveSibling(stampFiles.get(0).getFileName() + ".count");
+        }
+    }
 
     private final FirmwareState firmware;
     private final String vm;
@@ -47,6 +53,9 @@ public final class Stamps {
 
     /** The other places have only backing files. They get no first stamp, since each host may have its own template. */
     private final Set<Place> written = new HashSet<>();
+
+    /** Each backing file with the image at the top of its chain. */
+    private final Map<Path, Path> tops = new LinkedHashMap<>();
 
     /** A storage pool can be removed under a running VM, and must not lose its stamp by that. */
     private final Set<String> poolKeys = new HashSet<>();
@@ -59,7 +68,12 @@ public final class Stamps {
         written.addAll(places.keySet());
         for (Disk disk : Disk.of(domain)) {
             if (disk.keepsWrites()) {
-                DiskImages.of(disk, paths::volume).forEach(this::add);
+                List<DiskImages.Image> chain = DiskImages.of(disk, paths::volume);
+                chain.forEach(this::add);
+                chain.stream()
+                        .skip(1)
+                        .flatMap(image -> image.path().stream())
+                        .forEach(file -> chain.get(0).path().ifPresent(top -> tops.put(file, top)));
             }
         }
     }
@@ -116,6 +130,24 @@ public final class Stamps {
         return files;
     }
 
+    /** Returns the places of the disks, each with its images. */
+    Map<Place, List<Path>> images() {
+        Map<Place, List<Path>> images = new LinkedHashMap<>(places);
+        images.keySet().removeIf(place -> !place.what.equals(DISKS));
+        return images;
+    }
+
+    /** Returns the backing files for which no stamp speaks, each with the image at the top of its chain. */
+    Map<Path, Path> unstampedBackingFiles(Map<String, String> recorded) {
+        Map<Path, Path> found = new LinkedHashMap<>(tops);
+        places.forEach((place, images) -> {
+            if (recorded.containsKey(place.key)) {
+                images.forEach(found::remove);
+            }
+        });
+        return found;
+    }
+
     /** Returns the places at which this host does not see the copy that the VM used last. */
     List<Place> unseen(Map<String, String> recorded) {
         return places.keySet().stream()
@@ -147,9 +179,11 @@ public final class Stamps {
      *
      * @param isNewHere whether the domain has just arrived on this host, where the state may be a copy that carries the
      *     recorded stamp
+     * @param isInUse whether the path of an image still leads to the VM's file
      * @param ownDisks the VM's real images among this host's local files
      */
-    public Map<String, String> write(Map<String, String> recorded, boolean isNewHere, List<String> ownDisks) {
+    public Map<String, String> write(
+            Map<String, String> recorded, boolean isNewHere, Predicate<Path> isInUse, List<String> ownDisks) {
         Map<String, String> stamps = new TreeMap<>(recorded);
         stamps.keySet().retainAll(poolKeys);
         for (Place place : places.keySet()) {
@@ -162,7 +196,7 @@ public final class Stamps {
                 // No other host could have the stamp of a local disk.
                 boolean isOwn = ownDisks.stream().anyMatch(image -> holds(place, Path.of(image)));
                 stamps.put(place.key, isOwn ? "" : former);
-            } else if (!former.isEmpty() && (!isNewHere || !has(place, former))) {
+            } else if (!former.isEmpty() && !(isNewHere && has(place, former) && uses(place, isInUse))) {
                 stamps.put(place.key, former);
             } else if ((written.contains(place) || !former.isEmpty()) && Files.exists(place.path)) {
                 String stamp = UUID.randomUUID().toString();
@@ -171,6 +205,10 @@ public final class Stamps {
         }
         stamps.values().removeIf(String::isEmpty);
         return stamps;
+    }
+
+    private boolean uses(Place place, Predicate<Path> isInUse) {
+        return !place.what.equals(DISKS) || places.get(place).stream().anyMatch(isInUse);
     }
 
     /** Returns false if the storage is full, or only libvirtd may write there. */
@@ -211,6 +249,7 @@ public final class Stamps {
     /** A stamp that cannot be deleted does no harm. The last VM takes the directory with it. */
     public void remove() {
         for (Place place : places.keySet()) {
+            place.countFile().toFile().delete();
             for (Path file : place.stampFiles) {
                 file.toFile().delete();
                 file.resolveSibling(DIRECTORY).toFile().delete();
@@ -222,12 +261,23 @@ public final class Stamps {
         return place.stampFiles.stream().anyMatch(file -> has(file, stamp));
     }
 
+    /** Whether no host has written a stamp there after this one. */
+    static boolean isNewest(Place place, String stamp) {
+        return place.stampFiles.stream().anyMatch(file -> lines(file).indexOf(stamp) == 0);
+    }
+
     private static boolean has(Path file, String stamp) {
+        return stamp != null && lines(file).contains(stamp);
+    }
+
+    private static List<String> lines(Path file) {
         DomainFile.refresh(file.getParent());
         try {
-            return Files.readAllLines(file, StandardCharsets.ISO_8859_1).contains(stamp);
+            return new String(SharedFile.readBytes(file, MOST_BYTES), StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .toList();
         } catch (IOException e) {
-            return false;
+            return List.of();
         }
     }
 }

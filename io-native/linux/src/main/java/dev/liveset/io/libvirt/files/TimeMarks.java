@@ -39,6 +39,8 @@ public final class TimeMarks {
     private static final String STARTING = ".starting";
     private static final String LOOKING = ".looking";
     private static final String MIRRORED = ".mirrored";
+    private static final String RUNNING = ".running";
+    private static final String COUNTS = ".counts";
     private static final String SAVED = ".saved-to-file";
     private static final String HANDED_OVER = ".handed-over";
     private static final Map<String, String> FIRMWARE =
@@ -221,23 +223,38 @@ public final class TimeMarks {
     boolean isMirroredSince(VmId vm, Overlays.Overlay overlay) {
         DomainFile.refresh(directory);
         try {
-            long mirrored = Files.getLastModifiedTime(path(vm, MIRRORED)).toMillis();
-            // In this order, a delay makes the overlay look younger.
-            long overlayAge =
-                    nowIn(overlay.file().getParent()) - overlay.modified().toMillis();
-            return overlayAge - (nowIn(directory) - mirrored) > ROUNDING_MILLIS;
+            return FileTimes.millisAfter(overlay.file(), lastLook(vm)) < -ROUNDING_MILLIS;
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static long nowIn(Path place) throws IOException {
-        Path probe = Files.createTempFile(place, ".liveset-", ".tmp");
-        try {
-            return Files.getLastModifiedTime(probe).toMillis();
-        } finally {
-            Files.deleteIfExists(probe);
+    /** Returns the file whose time is that of the last confirmed look. */
+    Path lastLook(VmId vm) {
+        return path(vm, MIRRORED);
+    }
+
+    /** Returns the file that has the {@link StampCounts}. */
+    public Path counts(VmId vm) {
+        return path(vm, COUNTS);
+    }
+
+    /** Notes that a run is under way, until {@link #noteEnd}. Returns false if that fails. */
+    public boolean noteRun(VmId vm) {
+        return isEndUnseen(vm) || set(vm, RUNNING);
+    }
+
+    /** Notes that the VM's home has seen the run to its end. */
+    public void noteEnd(VmId vm) {
+        if (isEndUnseen(vm)) {
+            path(vm, RUNNING).toFile().delete();
         }
+    }
+
+    /** For a VM that does not run: whether its disks may have changed after the last look. */
+    boolean isEndUnseen(VmId vm) {
+        DomainFile.refresh(directory);
+        return Files.exists(path(vm, RUNNING));
     }
 
     /** Notes which firmware state the VM has, so that it is missed even after its path was edited. */
@@ -260,7 +277,9 @@ public final class TimeMarks {
     }
 
     void remove(VmId vm) {
-        Stream.concat(Stream.of(STARTING, LOOKING, MIRRORED, HANDED_OVER, SAVED), FIRMWARE.values().stream())
+        Stream.concat(
+                        Stream.of(STARTING, LOOKING, MIRRORED, RUNNING, COUNTS, HANDED_OVER, SAVED),
+                        FIRMWARE.values().stream())
                 .forEach(ending -> path(vm, ending).toFile().delete());
     }
 }

@@ -88,9 +88,10 @@ class DiskKindsTest {
                     new LibvirtHost(libvirtd, directory, new LibvirtPaths(directory, uri), new PoolContact(text -> {}));
             Xml domain = domain(kind);
             // A base image has a stamp only if the VM has once written to it.
-            Map<String, String> earlier =
-                    new Stamps(host.firmware, host.paths, domain(Kind.FILE)).write(Map.of(), true, List.of());
-            Map<String, String> stamps = new Stamps(host.firmware, host.paths, domain).write(earlier, true, List.of());
+            Map<String, String> earlier = new Stamps(host.firmware, host.paths, domain(Kind.FILE))
+                    .write(Map.of(), true, image -> true, List.of());
+            Map<String, String> stamps =
+                    new Stamps(host.firmware, host.paths, domain).write(earlier, true, image -> true, List.of());
             assertEquals(List.of(), StartCheck.of(host, VM, domain).problems());
             assertEquals(stamps, new Stamps(host.firmware, host.paths, domain).withoutUnseen(stamps));
             DiskAccess.check(host, domain);

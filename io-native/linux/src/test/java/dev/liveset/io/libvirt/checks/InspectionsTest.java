@@ -141,7 +141,8 @@ class InspectionsTest {
                         .replace(image.toString(), disk.toString())
                         .replace("<readonly/>", ""));
         Xml definition = host.files.parse(VM);
-        Map<String, String> stamps = new Stamps(host.firmware, host.paths, definition).write(Map.of(), true, List.of());
+        Map<String, String> stamps =
+                new Stamps(host.firmware, host.paths, definition).write(Map.of(), true, image -> true, List.of());
         host.files.write(
                 VM,
                 RunRecord.first("run", definition, definition, Optional.empty()).withStamps(stamps),

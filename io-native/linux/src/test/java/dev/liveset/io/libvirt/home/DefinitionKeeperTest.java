@@ -14,7 +14,6 @@ import dev.liveset.io.libvirt.files.FirmwareState;
 import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.io.libvirt.files.LocalCopies;
-import dev.liveset.io.libvirt.files.Overlays;
 import dev.liveset.io.libvirt.files.Stamps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -102,7 +101,7 @@ class DefinitionKeeperTest {
                             firmware(),
                             new LibvirtPaths(state, "qemu:///system"),
                             definition)
-                    .withImages(new Overlays())
+                    .forStart()
                     .enforce();
             return definition;
         }

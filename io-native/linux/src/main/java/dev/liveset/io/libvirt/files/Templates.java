@@ -1,0 +1,107 @@
+package dev.liveset.io.libvirt.files;
+
+import dev.liveset.io.libvirt.files.Digests.Extent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The backing files of a VM in directories without a stamp. Each host may have its own file, but the overlay is only
+ * valid on the content that it was built on. So the record has a digest of that content in place of a stamp.
+ */
+public final class Templates {
+    private static final String KEY = "template:";
+
+    /** The mirror of all VMs waits for this, and comes back for a slow digest. */
+    private static final Duration NOTING = Duration.ofMillis(300);
+
+    private static final Duration COMPARING = Duration.ofSeconds(10);
+
+    /** How a file compares with the recorded template. */
+    enum Match {
+        SAME,
+        DIFFERENT,
+        BEING_READ
+    }
+
+    /** @param isComplete false while a template is being read */
+    public record Noted(Map<String, String> digests, boolean isComplete) {}
+
+    private final FirmwareState firmware;
+    private final Stamps stamps;
+    private final Digests digests;
+
+    public Templates(FirmwareState firmware, LibvirtPaths paths, Stamps stamps) {
+        this.firmware = firmware;
+        this.stamps = stamps;
+        digests = new Digests(paths.state().resolve("liveset-templates"));
+    }
+
+    static boolean isRecorded(Path file, Map<String, String> recorded) {
+        return recorded.containsKey(KEY + file);
+    }
+
+    /** Returns the recorded stamps without the digests, which a new run takes anew. */
+    public static Map<String, String> without(Map<String, String> recorded) {
+        Map<String, String> rest = new TreeMap<>(recorded);
+        rest.keySet().removeIf(key -> key.startsWith(KEY));
+        return rest;
+    }
+
+    /**
+     * Returns the digests to record for the running domain.
+     *
+     * @param written the stamps that are about to be recorded
+     * @param isInUse whether a path still leads to the file that the VM reads
+     */
+    public Noted note(RunRecord record, Map<String, String> written, Predicate<Path> isInUse) {
+        Map<String, String> noted = new TreeMap<>();
+        boolean isComplete = true;
+        for (Map.Entry<Path, Path> backing :
+                stamps.unstampedBackingFiles(written).entrySet()) {
+            Path file = backing.getKey();
+            // A local overlay is each host's own, and so is what it is built on. A commit is changing its target.
+            if (firmware.isLeftBehind(backing.getValue()) || record.isMirroredTo(file) || !Files.isRegularFile(file)) {
+                continue;
+            }
+            Optional<String> digest = Optional.ofNullable(record.stamps().get(KEY + file));
+            // The VM changes a backing file only by a commit, and that changes its chain too.
+            if ((digest.isEmpty() || record.hasChanges()) && isInUse.test(file)) {
+                try {
+                    // All hosts would read all of a shared file, which is rarely another one.
+                    digest = digests.of(file, firmware.isLeftBehind(file) ? Extent.WHOLE : Extent.SAMPLES, NOTING);
+                    isComplete &= digest.isPresent();
+                } catch (IOException e) {
+                    digest = Optional.empty(); // Only QEMU may read it.
+                }
+            }
+            digest.ifPresent(text -> noted.put(KEY + file, text));
+        }
+        return new Noted(noted, isComplete);
+    }
+
+    /** Returns the recorded templates that the definition still builds on. */
+    List<Path> files(Map<String, String> recorded) {
+        return stamps.unstampedBackingFiles(recorded).keySet().stream()
+                .filter(file -> isRecorded(file, recorded))
+                .toList();
+    }
+
+    /** Compares one of the {@link #files}. */
+    Match compare(Path file, Map<String, String> recorded) throws IOException {
+        String expected = recorded.get(KEY + file);
+        Extent extent = expected.startsWith(Extent.WHOLE.word()) ? Extent.WHOLE : Extent.SAMPLES;
+        if (!expected.startsWith(extent.word() + " " + Files.size(file) + " ")) {
+            return Match.DIFFERENT;
+        }
+        return digests.of(file, extent, COMPARING)
+                .map(found -> found.equals(expected) ? Match.SAME : Match.DIFFERENT)
+                .orElse(Match.BEING_READ);
+    }
+}
