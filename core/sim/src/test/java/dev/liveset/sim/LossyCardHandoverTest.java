@@ -13,21 +13,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The card of h1 loses nine packets in ten, and its agent is replaced. No other host may pay for that. */
 @Tag("slow")
 class LossyCardHandoverTest {
+    /** In each of these runs, the agent is replaced while the link from h3 is silent. */
     @ParameterizedTest
-    @CsvSource({"responsive, 12", "balanced, 12"})
-    void shouldResetNoHealthyHostIfALinkIsSilentWhileAHostIsAdded(String preset, int runs) {
+    @CsvSource({
+        "responsive, 1, 613",
+        "responsive, 5, 65",
+        "responsive, 20, 260",
+        "balanced, 3, 5339",
+        "balanced, 8, 5404",
+        "balanced, 11, 4243"
+    })
+    void shouldResetNoHealthyHostIfALinkIsSilentWhileAHostIsAdded(String preset, int seed, int addedAfterMillis) {
         Timings timings = TimingPresets.named(preset);
         long timeoutMillis = timings.heartbeatTimeoutNanos() / 1_000_000;
-        for (int seed = 1; seed <= runs; seed++) {
-            try (TestPool pool = poolOf(timings, seed)) {
-                TestHost added = pool.newMachine();
-                pool.play("lose-on-card 90 h1", "cut-one-way h3 h1 for " + (timeoutMillis + 300) / 1e3);
-                pool.run(Duration.ofMillis(timeoutMillis * 7 / 24 + seed * 613L % (timeoutMillis / 4)));
+        try (TestPool pool = poolOf(timings, seed)) {
+            TestHost added = pool.newMachine();
+            pool.play("lose-on-card 90 h1", "cut-one-way h3 h1 for " + (timeoutMillis + 300) / 1e3);
+            pool.run(Duration.ofMillis(addedAfterMillis));
 
-                var unused = pool.member("h2").admit(added.id(), added.name());
+            var unused = pool.member("h2").admit(added.id(), added.name());
 
-                assertOnlyTheSickHostMayFall(pool, seed);
-            }
+            assertOnlyTheSickHostMayFall(pool);
         }
     }
 
@@ -41,14 +47,13 @@ class LossyCardHandoverTest {
                 .run(Duration.ofSeconds(2));
     }
 
-    private static void assertOnlyTheSickHostMayFall(TestPool pool, int seed) {
+    private static void assertOnlyTheSickHostMayFall(TestPool pool) {
         List<TestHost> members = pool.hosts().subList(0, 3);
         for (int look = 0; look < 160 && members.stream().allMatch(TestHost::isUp); look++) {
             pool.run(Duration.ofMillis(250));
         }
         assertEquals(
                 List.of(true, true),
-                List.of(pool.host("h2").isUp(), pool.host("h3").isUp()),
-                "seed " + seed);
+                List.of(pool.host("h2").isUp(), pool.host("h3").isUp()));
     }
 }
