@@ -65,6 +65,12 @@ public final class HardwareWatchdog implements Watchdog {
     /** Null between {@link #takeUp} and the first feed, because probing timeouts feeds the watchdog. */
     private TimeoutTable timeouts;
 
+    /**
+     * The longest timeout that a feed may still probe. After {@link #takeUp}, the first feeds' limits may allow only
+     * shorter ones. It is 0 after {@link #arm}, which probes them all.
+     */
+    private long probesUpToSeconds;
+
     /** The index of the timeout in effect. */
     private int current;
 
@@ -131,6 +137,7 @@ public final class HardwareWatchdog implements Watchdog {
             found.addAll(WatchdogProof.ofGuests(opened, opener));
             WatchdogProof.require(config, found);
             timeouts = TimeoutTable.tryOut(opened, longestSeconds);
+            probesUpToSeconds = 0;
             identity = opened.identity();
             int usableSeconds = timeouts.usableSeconds(longestSeconds);
             int index = timeouts.within(usableSeconds);
@@ -237,8 +244,7 @@ public final class HardwareWatchdog implements Watchdog {
     public synchronized boolean takeUp(long timeoutNanos) {
         if (device != null) {
             if (timeoutNanos > 0 && !fedLast) { // The pool's timeout has changed, so the next feed probes again.
-                timeouts = null;
-                current = NONE;
+                forgetTimeouts(timeoutNanos);
                 armedNanos = Math.max(currentSeconds * SECOND, timeoutNanos);
                 setLateness(drilled, armedNanos / SECOND);
             }
@@ -260,8 +266,7 @@ public final class HardwareWatchdog implements Watchdog {
             device = left;
             holder = own;
             mayBeFedOnceMore = false;
-            timeouts = null;
-            current = NONE;
+            forgetTimeouts(timeoutNanos);
             identity = left.identity();
             currentSeconds = left.timeoutSeconds();
             deadlineNanos = nanoClock.getAsLong() + currentSeconds * SECOND;
@@ -275,6 +280,13 @@ public final class HardwareWatchdog implements Watchdog {
         }
     }
 
+    /** @param timeoutNanos the pool's timeout, or 0 if it is unknown */
+    private void forgetTimeouts(long timeoutNanos) {
+        timeouts = null;
+        current = NONE;
+        probesUpToSeconds = timeoutNanos > 0 ? timeoutNanos / SECOND : Integer.MAX_VALUE;
+    }
+
     /** Throws if no {@code watchdog-holder} would keep the device open between two processes. */
     @Override
     public synchronized void checkTakeUp() {
@@ -285,12 +297,13 @@ public final class HardwareWatchdog implements Watchdog {
     }
 
     /**
-     * After {@link #takeUp}, probes the timeouts that expire before this limit. Returns whether the timeouts are now
-     * known.
+     * After {@link #takeUp}, probes the timeouts that expire before this limit, and again whenever a limit allows a longer
+     * one. Returns whether the timeouts are now known.
      */
     private boolean probeTimeouts(long limitNanos) {
         long seconds = secondsWithin(limitNanos - nanoClock.getAsLong());
-        if (timeouts != null || seconds < 1) {
+        boolean isWorthProbing = timeouts == null || timeouts.mayLack(Math.min(seconds, probesUpToSeconds));
+        if (!isWorthProbing || seconds < 1) {
             return timeouts != null;
         }
         TimeoutTable tried = TimeoutTable.tryOut(device, (int) Math.min(seconds, Integer.MAX_VALUE));

@@ -4,7 +4,7 @@ import dev.liveset.io.machine.WatchdogDevice;
 
 /**
  * The timeouts that a watchdog device really supports, in whole seconds. Drivers round the requested value, some of
- * them up, so the values are probed once, starting with the longest. Values below a quarter of the longest are skipped,
+ * them up, so the values are probed, starting with the longest. Values below a quarter of the longest are skipped,
  * so that probing cannot reset the host.
  */
 final class TimeoutTable {
@@ -75,6 +75,11 @@ final class TimeoutTable {
         }
         int index = within(usableSeconds(poolSeconds));
         return index < 0 ? -1 : secondsRead[index];
+    }
+
+    /** Whether the device may support this timeout although the table lacks it, because it was not probed. */
+    boolean mayLack(long seconds) {
+        return settable && seconds > longestTried;
     }
 
     /** Whether the device's timeout can be set. If not, the table contains only its fixed timeout. */

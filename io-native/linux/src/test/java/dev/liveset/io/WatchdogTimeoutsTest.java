@@ -114,6 +114,32 @@ class WatchdogTimeoutsTest {
         }
     }
 
+    @Test
+    void shouldUseTheWholeTimeoutAgainAfterALateFirstFeed() throws IOException {
+        long poolNanos = 6_500_000_000L;
+        watchdog(drilled(20, 19_980)).arm(poolNanos);
+        driver.killFeeder();
+        HardwareWatchdog next = watchdog(drilled(20, 19_980));
+        assertTrue(next.takeUp(poolNanos));
+
+        for (int seconds : new int[] {2, 5, 6, 4, 6}) {
+            next.feed(driver.nowNanos + seconds * SECOND + SECOND / 4);
+            assertEquals(seconds, driver.firesInSeconds());
+        }
+    }
+
+    @Test
+    void shouldUseTheWholeNewTimeoutOnAHandleThatStaysOpen() throws IOException {
+        HardwareWatchdog device = watchdog(drilled(20, 19_980));
+        device.arm(6 * SECOND);
+        assertFalse(device.takeUp(16 * SECOND));
+
+        device.feed(driver.nowNanos + 9 * SECOND);
+        device.feed(driver.nowNanos + 16 * SECOND);
+
+        assertEquals(16, driver.firesInSeconds());
+    }
+
     private HardwareWatchdog successorOfAStarvingHost() throws IOException {
         HardwareWatchdog former = watchdog(itco(10));
         former.arm(30 * SECOND);
