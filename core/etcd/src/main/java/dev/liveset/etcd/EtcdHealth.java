@@ -10,8 +10,26 @@ import java.util.List;
  * one thread at a time may call {@link #check}.
  */
 final class EtcdHealth {
-    /** A few hours of a small pool's writes, and about a quarter of the default quota. */
-    private static final long LONG_HISTORY_REVISIONS = 300_000;
+    /**
+     * What a history holds that nothing compacts.
+     *
+     * @param leastRevisions the limit for a small pool
+     * @param revisionsPerHost the limit for each host of a larger one
+     */
+    record LongHistory(long leastRevisions, long revisionsPerHost) {
+        /**
+         * The least is about a quarter of the default quota. A host writes 2.5 times a second, and a retention of an
+         * hour keeps a little over two hours, so each host gets three.
+         */
+        static final LongHistory USUAL = new LongHistory(300_000, 27_000);
+
+        long revisions(long hosts) {
+            return Math.max(leastRevisions, hosts * revisionsPerHost);
+        }
+    }
+
+    /** With more hosts, a retention of an hour would use over half of the default quota. */
+    private static final int MOST_HOSTS_FOR_AN_HOUR = 30;
 
     private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
     private static final int USED_PERCENT = 50;
@@ -20,6 +38,8 @@ final class EtcdHealth {
 
     private final EtcdGateway etcd;
     private final String key;
+    private final String writersRequest;
+    private final LongHistory longHistory;
     private volatile boolean mayCompact;
 
     /**
@@ -27,8 +47,11 @@ final class EtcdHealth {
      *
      * @param etcd a gateway for this object's exclusive use
      * @param key a key that the user may read, in Base64
+     * @param writersRequest a range request that counts the hosts which write to the statefile
      */
-    EtcdHealth(EtcdGateway etcd, String key) {
+    EtcdHealth(EtcdGateway etcd, String key, String writersRequest, LongHistory longHistory) {
+        this.writersRequest = writersRequest;
+        this.longHistory = longHistory;
         this.etcd = etcd;
         this.key = key;
     }
@@ -48,20 +71,22 @@ final class EtcdHealth {
         List<String> warnings = new ArrayList<>();
         long newest = readAt(0).part("header").number("revision");
         boolean isShared = !ForeignKeys.areAbsent(etcd);
-        if (isShared && !isHistoryShort(newest)) {
+        long hosts = etcd.call("kv/range", writersRequest).number("count");
+        String retention = "--auto-compaction-retention=" + (hosts > MOST_HOSTS_FOR_AN_HOUR ? "15m." : "1h.");
+        if (isShared && !isHistoryShort(newest, hosts)) {
             warnings.add(
                     "Liveset does not compact etcd's history, because etcd has keys of another application, or this"
                             + " user may not list all keys. Nothing else has compacted it lately, so etcd will fill up within days"
-                            + " and then refuse all writes. Run every member of etcd with --auto-compaction-retention=1h.");
+                            + " and then refuse all writes. Run every member of etcd with " + retention);
         }
         String refusal = mayCompact || isShared ? null : probeCompaction();
         if (refusal != null) {
             // A failure counts only if etcd answers other requests, and the probe then fails again.
             refusal = probeCompaction();
-            if (refusal != null && !(trustsHistory && isHistoryShort(newest))) {
+            if (refusal != null && !(trustsHistory && isHistoryShort(newest, hosts))) {
                 warnings.add("etcd does not allow this user to compact its history (" + refusal + "), so it will fill"
                         + " up within days and then refuse all writes. Grant the user the role root, or run every"
-                        + " member of etcd with --auto-compaction-retention=1h.");
+                        + " member of etcd with " + retention);
             }
         }
         mayCompact = refusal == null && !isShared;
@@ -96,9 +121,9 @@ final class EtcdHealth {
         }
     }
 
-    private boolean isHistoryShort(long newest) throws IOException {
+    private boolean isHistoryShort(long newest, long hosts) throws IOException {
         try {
-            EtcdAnswer unused = readAt(Math.max(1, newest - LONG_HISTORY_REVISIONS));
+            EtcdAnswer unused = readAt(Math.max(1, newest - longHistory.revisions(hosts)));
             return false;
         } catch (EtcdRefusal e) {
             return e.code() == EtcdRefusal.OUT_OF_RANGE;

@@ -71,7 +71,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
         this.prefix = access.prefix;
         this.clock = clock;
         this.compactedNanos = clock.getAsLong();
-        this.health = new EtcdHealth(etcd.copy(), blockKey(0));
+        this.health = newHealth(EtcdHealth.LongHistory.USUAL);
         this.background = background;
         this.checkedNanos = clock.getAsLong() - CHECK_NANOS;
     }
@@ -260,7 +260,16 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
      * @throws IOException if etcd does not answer
      */
     public List<String> check() throws IOException {
-        return new EtcdHealth(etcd.copy(), blockKey(0)).check(false);
+        return newHealth(EtcdHealth.LongHistory.USUAL).check(false);
+    }
+
+    EtcdHealth newHealth(EtcdHealth.LongHistory longHistory) {
+        return new EtcdHealth(etcd.copy(), blockKey(0), writersRequest(), longHistory);
+    }
+
+    /** Returns the request that counts the hosts which write to this statefile. */
+    private String writersRequest() {
+        return "{\"key\":\"" + writerKey("") + "\",\"range_end\":\"" + writerKey("~") + "\",\"count_only\":true}";
     }
 
     /**
@@ -294,11 +303,7 @@ public final class EtcdVdi implements StatefileVdi, FormatGuard {
      */
     @Override
     public void requireFormattable(long bytes) throws IOException {
-        long writers = etcd.call(
-                        "kv/range",
-                        "{\"key\":\"" + writerKey("") + "\",\"range_end\":\"" + writerKey("~")
-                                + "\",\"count_only\":true}")
-                .number("count");
+        long writers = etcd.call("kv/range", writersRequest()).number("count");
         if (writers > (version > 0 ? 1 : 0)) {
             throw new LivesetException(
                     Code.INVALID_CONFIG,

@@ -115,6 +115,24 @@ class EtcdHealthTest {
         }
     }
 
+    @Test
+    void shouldAllowALongerHistoryForMoreHosts() throws Exception {
+        try (EtcdVdi first = open(servers.endpoint(0));
+                EtcdVdi second = open(servers.endpoint(0))) {
+            etcd.call("kv/put", "{\"key\":\"" + EtcdGateway.base64("/app") + "\"}");
+            for (int write = 0; write < 40; write++) {
+                write(first, 1);
+            }
+            etcd.call("kv/compaction", "{\"revision\":\"10\"}");
+            EtcdHealth health = first.newHealth(new EtcdHealth.LongHistory(10, 25));
+            assertContains("--auto-compaction-retention=1h", health.check(true).get(0));
+
+            write(second, 1);
+
+            assertEquals(List.of(), health.check(true));
+        }
+    }
+
     private void readFirstRevision() throws IOException {
         etcd.call("kv/range", "{\"key\":\"AQ==\",\"revision\":\"1\"}");
     }
