@@ -23,6 +23,8 @@ import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** From nothing to a protected VM, with real daemons and libvirt's mock driver, in which a domain 'test' is running. */
 @Timeout(240)
@@ -81,6 +83,25 @@ class SetupIT extends CreatedPoolTest {
                 assertFalse(Thread.interrupted(), "alpha was not suspended in time");
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "policy=xenserver, responsive, ''",
+        "policy=majority, balanced, 'not responsive, because the majority policy'",
+        "timings=patient, patient, ''"
+    })
+    void shouldChooseTheTimingsAndSayWhyTheyAreSlower(String entry, String preset, String why) throws IOException {
+        String shared = directory.resolve("shared").toString();
+        String mock = "libvirt=test:///default";
+
+        String created =
+                setUp(0, "alpha", "alpha", "127.0.0.41", "pool", "create", shared, "--set", mock, "--set", entry);
+
+        assertSays(", timings " + preset + "\n", created);
+        assertSays(why, created);
+        assertEquals(why.isEmpty(), !created.contains("not responsive"), created);
+        assertTrue(Files.readString(Path.of(config("alpha"))).matches("(?s).*\ntimings *= " + preset + "\n.*"));
     }
 
     /** doctor gives this advice only after a thousand heartbeats. */
