@@ -10,7 +10,9 @@ readonly LONG_STAGES=(years:{51-75,76-100} days:{13-25,26-50,51-75,76-100} endur
 
 all_stages() {
     printf '%s\n' quick lint jdk25:{quick,slow} simulations planted libraries processes libvirt takeovers models \
-        seeds:{A-O,P-Z} matrix:{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} nights:{quiet,death,plan,damage,reboots} \
+        seeds:{A-O,P-Z} matrix:responsive/{2,3}/xenserver/{pool,outside} \
+        matrix:balanced/{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} \
+        nights:{quiet,death,plan,damage,reboots} \
         years:{1-25,26-50,51-75,76-100} campaign:{xenserver,majority,large} \
         days:{1-12,13-25,26-50,51-75,76-100} soak endurance busy large storage drivers
     # Xen has one stage for all its classes, and the comparison with Pacemaker is a benchmark.
@@ -74,7 +76,7 @@ open_stages() {
 }
 
 print_table() {
-    local stage commit seconds result open=0 format='%-30s %-10s %7s  %s\n'
+    local stage commit seconds result open=0 format='%-38s %-10s %7s  %s\n'
     printf "\n$format" Stage Commit Seconds Result
     for stage in $(release_stages); do
         read -r commit seconds result < <(result_of_stage)

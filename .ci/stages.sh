@@ -159,7 +159,8 @@ stage_seeds() {
 }
 
 # Every pair of an operation and a fault.
-stage_matrix() { simulate --pairs "$1/*"; }
+# The part begins with the timings: those of "pool create", or those of an embedded member and the majority policy.
+stage_matrix() { simulate --timings "${1%%/*}" --pairs "${1#*/}/*"; }
 
 # Every degree of each fault.
 stage_sweep() { slow_tests -pl core/sim -am -Dsurefire.includes='**/SweepTest.java' -Dliveset.sweep="$1/*"; }

@@ -88,7 +88,7 @@ class StagePathsTest {
         commit(ADAPTER);
         String table = table();
         assertTrue(table.matches("(?s).*\nlibvirt [^\n]*outdated: " + ADAPTER + " has changed\n.*\nRED: .*"), table);
-        assertTrue(table.matches("(?s).*\nmatrix:2/majority/pool [^\n]* passed\n.*"), table);
+        assertTrue(table.matches("(?s).*\nmatrix:balanced/2/majority/pool [^\n]* passed\n.*"), table);
 
         passEveryStage();
         shell(clone, "{ echo Record; .ci/run release table; } | git commit -q --allow-empty -F - && rm -r .ci/results");

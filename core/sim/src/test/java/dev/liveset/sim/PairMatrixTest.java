@@ -36,6 +36,16 @@ class PairMatrixTest {
 
     @Test
     @Tag("slow")
+    void aSampleDoesNoHarmWithTheTimingsOfPoolCreate() {
+        PairMatrix.of(TimingPresets.responsive())
+                .only("*/xenserver/*")
+                .sample(30)
+                .run()
+                .check();
+    }
+
+    @Test
+    @Tag("slow")
     void aHealthyPoolSurvivesEachFaultAndCarriesOutEachOperation() {
         MATRIX.only("3/xenserver/pool/idle/*").run().check();
     }

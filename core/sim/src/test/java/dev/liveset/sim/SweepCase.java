@@ -22,8 +22,9 @@ record SweepCase(
     private static final Pattern NAME = Pattern.compile(
             "([2-9]|[1-5][0-9]|6[0-4])/(xenserver|majority)/([a-z]+)/([a-z-]+)(?::h([1-9][0-9]?))?/(total|[0-9.]+)/([0-9]+)");
 
-    private static final List<String> PRESETS = List.of(
-            System.getProperty("liveset.sweep.timings", "balanced,patient").split(",", -1));
+    private static final List<String> PRESETS =
+            List.of(System.getProperty("liveset.sweep.timings", "responsive,balanced,patient")
+                    .split(",", -1));
 
     /** Returns every case for a seed. Any seed but 1 draws each degree from between it and the one before. */
     static List<SweepCase> all(long seed) {

@@ -16,7 +16,7 @@ class BusyOuterMachineE2E extends MachinesTest {
     private static final int BUSY_LOOPS = Integer.getInteger("liveset.loops", 8);
 
     BusyOuterMachineE2E() {
-        super(3, MachinePool.SHORT_TIMINGS, 0);
+        super(3, MachinePool.USUAL_TIMINGS, 2);
     }
 
     /** {@code -Dliveset.minutes} sets the duration. */

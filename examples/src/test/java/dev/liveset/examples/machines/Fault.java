@@ -74,7 +74,9 @@ enum Fault {
     HOST_PROGRAM_STOPPED_AND_KILLED_LATE(20, true, VerdictCode.NO_LAST_WORDS) {
         @Override
         void strike(Machine machine) {
-            machine.run("kill -STOP $(pidof java); sleep 6.5; kill -KILL $(pidof java)");
+            // The kill must come 1.5 s before the watchdog fires.
+            String seconds = "$(grep -q responsive /pool.conf && echo 4.5 || echo 6.5)";
+            machine.run("kill -STOP $(pidof java); sleep " + seconds + "; kill -KILL $(pidof java)");
         }
     },
     KERNEL_CRASH(20, true, VerdictCode.NO_LAST_WORDS) {

@@ -3,6 +3,7 @@ package dev.liveset.examples.machines;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.daemon.setup.PoolCreateCommand;
 import dev.liveset.examples.machines.Timeline.Entry;
 import dev.liveset.fencing.VerdictCode;
 import java.io.File;
@@ -34,6 +35,9 @@ final class MachinePool implements AutoCloseable {
             pause-budget = 1 s
             drift        = 0.01
             """;
+
+    /** Those of {@code pool create}. A silent host is missed 2 s later than with the short timings. */
+    static final String USUAL_TIMINGS = "timings = " + PoolCreateCommand.USUAL_TIMINGS + "\n";
 
     private static final double BOOT_SECONDS = 240;
     private static final double COMMAND_SECONDS = 40;

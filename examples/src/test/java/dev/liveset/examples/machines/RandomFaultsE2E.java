@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("release")
 class RandomFaultsE2E extends MachinesTest {
     RandomFaultsE2E() {
-        super(3, MachinePool.SHORT_TIMINGS, 0);
+        super(3, MachinePool.USUAL_TIMINGS, 2);
     }
 
     static Stream<Arguments> rounds() {

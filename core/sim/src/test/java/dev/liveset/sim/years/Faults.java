@@ -127,7 +127,7 @@ record Faults(TestPool kit, Site site, Judge judge, Operator operator, Set<Guest
         }
         TestHost host = operator.any(site.presentHosts());
         boolean isCable = operator.oneIn(2);
-        Duration grace = site.timeout().multipliedBy(2);
+        Duration grace = site.grace();
         lose(host, isCable ? Defect.CABLE : Defect.STORAGE_PATH);
         judge.allowFence(host);
         expectFailurePage(host, grace);

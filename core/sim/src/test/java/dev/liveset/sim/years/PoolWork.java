@@ -121,7 +121,7 @@ record PoolWork(TestPool kit, Site site, Judge judge, Operator operator, Random 
         boolean wasPatient = site.has(Fact.PATIENT_TIMINGS);
         site.set(Fact.PATIENT_TIMINGS, true);
         site.set(Fact.CHANGING, true);
-        operator.must("ha timings", operator.operations().setPool("timings", wasPatient ? Year.TIMINGS : "patient"));
+        operator.must("ha timings", operator.operations().setPool("timings", wasPatient ? site.preset() : "patient"));
         site.set(Fact.CHANGING, false);
         operator.pass(30);
         site.set(Fact.PATIENT_TIMINGS, !wasPatient);

@@ -36,6 +36,7 @@ final class Site {
     private record Failure(Defect defect, int boot) {}
 
     private final TestPool kit;
+    private final String preset;
     private final NavigableMap<Instant, Moment> history = new TreeMap<>();
     private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
     private final Map<TestHost, Out> absences = new HashMap<>();
@@ -48,6 +49,12 @@ final class Site {
     private final Set<Guest> cutOff = new HashSet<>();
 
     Site(TestPool kit) {
+        this(kit, "balanced");
+    }
+
+    /** @param preset the pool's usual timings */
+    Site(TestPool kit, String preset) {
+        this.preset = preset;
         this.kit = kit;
         kit.every(SAMPLING, this::now);
     }
@@ -244,9 +251,23 @@ final class Site {
                 failed.containsKey(host) ? failed.get(host).defect : Defect.NONE);
     }
 
+    String preset() {
+        return preset;
+    }
+
+    private boolean isResponsive() {
+        return preset.equals("responsive");
+    }
+
+    /** Returns how long a host that alone lacks the statefile waits before it resets itself. */
+    Duration grace() {
+        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 150 : 24);
+    }
+
     /** Returns how long the hosts wait before they call another one silent. */
     Duration timeout() {
-        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 75 : 12);
+        int usual = isResponsive() ? 6 : 12;
+        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 75 : usual);
     }
 
     /** Returns the moments that a statement of this time may be about. */
@@ -256,7 +277,8 @@ final class Site {
 
     /** Returns how long the pool takes at most to remove a dead host. */
     Duration removal() {
-        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 100 : 20);
+        int usual = isResponsive() ? 13 : 20;
+        return Duration.ofSeconds(has(Fact.PATIENT_TIMINGS) ? 100 : usual);
     }
 
     Past between(Instant from, Instant to) {

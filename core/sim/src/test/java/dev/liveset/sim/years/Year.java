@@ -55,9 +55,6 @@ final class Year {
             int automaticMoves,
             List<String> log) {}
 
-    /** The timings that the pool has, except between two changes. */
-    static final String TIMINGS = System.getProperty("liveset.years.timings", "balanced");
-
     private final Random random;
     private final int hosts;
     private final TestPool kit;
@@ -73,13 +70,16 @@ final class Year {
     private boolean isWatching;
     private int looks;
 
-    /** @param rebalances whether the pool has {@code rebalance=auto}, its only departure from the defaults */
-    Year(long seed, boolean rebalances) {
+    /**
+     * @param preset the timings that the pool has, except between two changes
+     * @param rebalances whether the pool has {@code rebalance=auto}, its only departure from the defaults
+     */
+    Year(long seed, String preset, boolean rebalances) {
         this.rebalances = rebalances;
         random = new Random(new SplittableRandom(seed).nextLong());
         hosts = seed % LARGE_EVERY == 0 ? LARGE - 1 : SIZES[random.nextInt(SIZES.length)];
         kit = TestPool.of(hosts).withSeed(seed).spareMachines(1).asShipped();
-        site = new Site(kit);
+        site = new Site(kit, preset);
         judge = new Judge(kit, site);
         operator = new Operator(kit, site, judge, random);
         hostWork = new HostWork(kit, site, judge, operator);
@@ -177,9 +177,9 @@ final class Year {
                 .every(Duration.ofSeconds(3), this::look)
                 .start()
                 .slowBoots(Duration.ofSeconds(operator.between(30, 90)));
-        if (!TIMINGS.equals("balanced")) {
+        if (!site.preset().equals("balanced")) {
             site.set(Fact.CHANGING, true);
-            operator.must("ha timings", operator.operations().setPool("timings", TIMINGS));
+            operator.must("ha timings", operator.operations().setPool("timings", site.preset()));
             site.set(Fact.CHANGING, false);
         }
         if (operator.oneIn(4)) {

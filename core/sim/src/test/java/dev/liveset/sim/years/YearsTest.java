@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Plays years. {@code -Dliveset.years=1-100} chooses the seeds, and a single seed prints its log. Years with an even seed
- * have automatic rebalancing, unless {@code -Dliveset.years.rebalance} turns it on or off for all. {@code
- * -Dliveset.years.timings} names another preset.
+ * have automatic rebalancing, unless {@code -Dliveset.years.rebalance} turns it on or off for all. Two years with the timings of
+ * {@code pool create} take turns with two that have those of an embedded member, unless {@code -Dliveset.years.timings} names a preset for all.
  *
  * <p>A year is one pool of 2 to 16 hosts that lives through 30 to 60 chores and faults, one in five of them during a
  * maintenance. The operator does only what the manual says. The judge reads every journal event, and one host's view
@@ -49,7 +49,8 @@ class YearsTest {
         int episodes = 0;
         for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
             String rebalances = System.getProperty("liveset.years.rebalance", String.valueOf(seed % 2 == 0));
-            Year.Result year = new Year(seed, Boolean.parseBoolean(rebalances)).play();
+            String preset = System.getProperty("liveset.years.timings", seed % 4 < 2 ? "responsive" : "balanced");
+            Year.Result year = new Year(seed, preset, Boolean.parseBoolean(rebalances)).play();
             if (range.length == 1) {
                 year.log().forEach(System.out::println);
             }
@@ -59,8 +60,9 @@ class YearsTest {
             }
             System.out.printf(
                     Locale.ROOT,
-                    "Year %d: %d hosts, %d episodes in %d minutes, %d automatic moves, %d findings%n",
+                    "Year %d: %s, %d hosts, %d episodes in %d minutes, %d automatic moves, %d findings%n",
                     seed,
+                    preset,
                     year.hosts(),
                     year.episodes(),
                     year.length().toMinutes(),
