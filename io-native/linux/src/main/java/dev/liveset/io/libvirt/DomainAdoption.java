@@ -90,11 +90,13 @@ public final class DomainAdoption {
 
     private List<StartProblem> unaccepted(Domain domain, Set<Objection> accepted)
             throws IOException, InterruptedException {
-        if (accepted.contains(Objection.LOCAL_DISK) && pool.has(domain.id()) && !libvirt.isRetired(domain.id())) {
+        boolean isShared = pool.has(domain.id()) && !libvirt.isRetired(domain.id());
+        if (isShared && accepted.contains(Objection.LOCAL_DISK)) {
             return List.of();
         }
         return problems(domain).stream()
                 .filter(problem -> !accepted.contains(problem.objection()))
+                .filter(problem -> !isShared || problem.objection() != Objection.LOCAL_NETWORK)
                 .toList();
     }
 
@@ -156,7 +158,8 @@ public final class DomainAdoption {
     /**
      * Shares the domain and makes it a protected VM. A running domain keeps running, and a stopped one stays stopped. The
      * result is a refusal that lists the {@link #objections}, unless all of them are accepted. For a VM that the pool
-     * already has, {@link Objection#LOCAL_DISK} accepts this host's files, whatever else was objected to before.
+     * already has, {@link Objection#LOCAL_DISK} accepts this host's files, whatever else was objected to before,
+     * and {@link Objection#LOCAL_NETWORK} counts as accepted.
      */
     public CommandResult protect(Domain domain, Set<Objection> accepted) throws IOException, InterruptedException {
         String objections = unaccepted(domain, accepted).stream()

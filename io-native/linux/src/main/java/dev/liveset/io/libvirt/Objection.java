@@ -17,7 +17,9 @@ public enum Objection {
     /** The VM last ran on another host, so this host's definition may be outdated. */
     OLD_DEFINITION,
     /** This host fails the start check for any other reason. */
-    START_CHECK;
+    START_CHECK,
+    /** A network ends at this host, as libvirt's NAT, routed and isolated networks do. */
+    LOCAL_NETWORK;
 
     /** Returns the name that messages and the command line use, such as {@code local-disk}. */
     @Override

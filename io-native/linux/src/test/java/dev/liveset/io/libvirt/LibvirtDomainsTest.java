@@ -143,6 +143,24 @@ class LibvirtDomainsTest {
     }
 
     @Test
+    void shouldObjectToALocalNetworkOnlyUntilTheVmIsProtected() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            define(driver, xml(""));
+            List<StartProblem> problems = List.of(new StartProblem(
+                    StartProblem.Effect.ONLY_HERE, "it uses NAT", "Bridge it.", Objection.LOCAL_NETWORK));
+            LibvirtDomains.Domain domain = new LibvirtDomains.Domain(VM, "db", 64, false, List.of(), false, problems);
+            DomainAdoption first = new DomainAdoption(setup, new FixedPool(false, CommandResult.OK));
+            assertEquals(Set.of(Objection.LOCAL_NETWORK), first.objectionKinds(domain, Set.of()));
+
+            setup.share(setup.local("db").orElseThrow());
+
+            assertEquals(
+                    CommandResult.OK, new DomainAdoption(setup, new FixedPool(true, CommandResult.OK)).protect(domain));
+        }
+    }
+
+    @Test
     void shouldAcceptALocalDiskDespiteOtherObjectionsOnlyIfTheDefinitionIsAlreadyShared() throws Exception {
         try (TestDriver driver = new TestDriver(directory);
                 LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
