@@ -26,6 +26,13 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** One VM's QEMU on this host. All that the next process needs to find it again is in the run directory. */
 final class Guest {
+    /** Otherwise a guest would inherit this process's priority, and its protection from the OOM killer. */
+    private static final String AS_ORDINARY_PROCESS = """
+        echo 0 >/proc/self/oom_score_adj
+        n=$(nice)
+        exec nice -n $((n < 0 ? -n : 0)) "$@"
+        """;
+
     final VmId id;
     private final Path definitions;
     private final Path run;
@@ -92,7 +99,8 @@ final class Guest {
 
     /** Starts QEMU with the arguments in {@code UUID.args}, and waits until it has opened its monitor. */
     Process launch(VmState state, String... more) throws Exception {
-        List<String> command = new ArrayList<>(List.of("qemu-system-x86_64", "-nodefaults", "-no-shutdown"));
+        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", AS_ORDINARY_PROCESS, "sh"));
+        command.addAll(List.of("qemu-system-x86_64", "-nodefaults", "-no-shutdown"));
         command.addAll(List.of("-display", "none", "-pidfile", file("pid").toString()));
         command.addAll(List.of("-qmp", "unix:" + file("qmp") + ",server=on,wait=off"));
         command.addAll(List.of(more));

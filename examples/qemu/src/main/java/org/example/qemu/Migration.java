@@ -15,6 +15,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -32,6 +33,7 @@ import java.util.function.Function;
  */
 final class Migration {
     private static final int CHUNK_BYTES = 256 * 1024;
+    private static final long UNLIMITED_BYTES_PER_SECOND = 1L << 40;
 
     private final Socket peer;
     private final DataInputStream in;
@@ -62,6 +64,10 @@ final class Migration {
     }
 
     private void sendMemory(Guest guest, long deadlineNanos) throws Exception {
+        // By default, QEMU sends at most 128 MiB/s, and never slows down a guest that changes more than that.
+        guest.call("migrate-set-parameters", Map.of("max-bandwidth", UNLIMITED_BYTES_PER_SECOND));
+        Map<String, ?> throttle = Map.of("capability", "auto-converge", "state", true);
+        guest.call("migrate-set-capabilities", Map.of("capabilities", List.of(throttle)));
         Files.deleteIfExists(guest.file("out"));
         try (ServerSocketChannel local = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             local.bind(UnixDomainSocketAddress.of(guest.file("out")));

@@ -1,10 +1,12 @@
 package org.example.qemu;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import dev.liveset.HostConfig;
 import dev.liveset.VmId;
 import dev.liveset.contract.HypervisorContract;
@@ -14,12 +16,16 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
+import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -152,6 +158,38 @@ class QemuContractTest extends HypervisorContract {
         assertEquals(List.of(VmState.RUNNING), states(there));
     }
 
+    @Test
+    void shouldGiveAGuestNoneOfTheHostsPrivileges() throws Exception {
+        Path score = Path.of("/proc/self/oom_score_adj");
+        String former = Files.readString(score);
+        // On Linux, each thread has its own nice value, which its children inherit.
+        FutureTask<Integer> start = new FutureTask<>(() -> {
+            String thread = Files.readSymbolicLink(Path.of("/proc/thread-self"))
+                    .getFileName()
+                    .toString();
+            new ProcessBuilder("renice", "-n", "-5", "-p", thread).start().waitFor();
+            here.start(vm, PERMIT);
+            return niceOf("thread-self");
+        });
+        try {
+            Files.writeString(score, "500"); // Lowering it would need a privilege.
+            new Thread(start).start();
+            int ofStarter = start.get();
+            String qemu = Files.readString(outside(vm.vm()).file("pid")).strip();
+            assertEquals(
+                    "0",
+                    Files.readString(Path.of("/proc", qemu, "oom_score_adj")).strip());
+            assertEquals(Math.max(0, ofStarter), niceOf(qemu));
+        } finally {
+            Files.writeString(score, former);
+        }
+    }
+
+    private static int niceOf(String process) throws IOException {
+        String status = Files.readString(Path.of("/proc", process, "stat"));
+        return Integer.parseInt(status.substring(status.lastIndexOf(')')).split(" ", -1)[17]);
+    }
+
     /** The destination dies in the middle of the memory, or when it has all of it. */
     @ParameterizedTest
     @ValueSource(ints = {1, Integer.MAX_VALUE})
@@ -176,11 +214,31 @@ class QemuContractTest extends HypervisorContract {
             }
             move.get();
         }
+        assertMigratesAtFullSpeed(outside(vm.vm()));
         Site.await(
                 "the guest resumes",
                 () -> here.running().contains(vm.vm())
                         && outside(vm.vm()).status().equals("running"));
         assertEquals(1, site.awaitTick(vm.vm()).boots());
+    }
+
+    private static void assertMigratesAtFullSpeed(Guest guest) throws Exception {
+        Number limit = (Number) guest.call("query-migrate-parameters", Map.of()).get("max-bandwidth");
+        assertTrue(limit.longValue() > 100_000_000_000L, limit::toString);
+        assertTrue(capabilitiesOf(guest).contains(Map.of("capability", "auto-converge", "state", true)));
+    }
+
+    /** This answer is a list, which {@link Guest#call} does not return. */
+    private static List<?> capabilitiesOf(Guest guest) throws IOException {
+        try (SocketChannel monitor = SocketChannel.open(UnixDomainSocketAddress.of(guest.file("qmp")))) {
+            monitor.write(UTF_8.encode("{'execute':'qmp_capabilities'}{'execute':'query-migrate-capabilities'}"));
+            BufferedReader lines = new BufferedReader(Channels.newReader(monitor, UTF_8));
+            while (true) {
+                if (JSON.std.mapFrom(lines.readLine()).get("return") instanceof List<?> list) {
+                    return list;
+                }
+            }
+        }
     }
 
     @Test
