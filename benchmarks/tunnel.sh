@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures what libvirt's tunnel costs a live migration. A paused guest full of random memory migrates between two
-# libvirt daemons on this machine: directly by TCP, through the tunnel alone, and through the tunnel in ssh. The script
-# needs root, and works in namespaces of its own. sshd is only unpacked.
+# libvirt daemons on this machine: directly by TCP, with QEMU's own TLS, through the tunnel alone, and through the
+# tunnel in ssh. The script needs root, and works in namespaces of its own. sshd is only unpacked.
 # usage: tunnel.sh [MIB [ROUNDS]]   512 MiB and five rounds by default.
 set -euo pipefail
 readonly MIB=${1:-512} ROUNDS=${2:-5}
@@ -23,6 +23,20 @@ ip link set lo up
 for package in "$PACKAGES"/*.deb; do dpkg-deb -x "$package" tree; done
 for key in host user; do ssh-keygen -q -t ed25519 -N '' -f $key; done
 printf '%s\n' 'ListenAddress 127.0.0.1' "HostKey $PWD/host" "AuthorizedKeysFile $PWD/user.pub" 'StrictModes no' >sshd.conf
+
+# QEMU's certificates go into an /etc that only this script sees.
+mkdir overlay
+mount -t tmpfs none overlay
+mkdir overlay/upper overlay/work
+mount -t overlay -o "lowerdir=/etc,upperdir=$PWD/overlay/upper,workdir=$PWD/overlay/work" none /etc
+mkdir -p /etc/pki/qemu
+openssl req -x509 -newkey rsa:3072 -nodes -subj /CN=pool -keyout ca-key.pem -out /etc/pki/qemu/ca-cert.pem 2>/dev/null
+for role in server client; do
+    openssl req -x509 -CA /etc/pki/qemu/ca-cert.pem -CAkey ca-key.pem -newkey rsa:3072 -nodes -subj /CN=to \
+        -keyout /etc/pki/qemu/$role-key.pem -out /etc/pki/qemu/$role-cert.pem \
+        -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE 2>/dev/null
+done
+
 sh "$machine" "$PWD/from" from 00000000-0000-4000-8000-000000000001 sleep infinity &
 sh "$machine" "$PWD/to" to 00000000-0000-4000-8000-000000000002 sh -ec "
     echo sshd:x:65534:65534::/run/sshd:/bin/false >>/etc/passwd
@@ -61,5 +75,7 @@ measure() {
 echo '| The way of the memory | MiB/s |'
 echo '|---|---|'
 measure 'Direct, in clear' --migrateuri tcp://127.0.0.1 --listen-address 127.0.0.1 "$TO"
+measure "QEMU's TLS, two streams" --migrateuri tcp://127.0.0.1 --listen-address 127.0.0.1 --tls \
+    --parallel --parallel-connections 2 "$TO"
 measure 'Tunnel, without encryption' --tunnelled "$TO"
 measure 'Tunnel in ssh' --tunnelled "$SSH"

@@ -76,7 +76,7 @@ class TlsMigrationIT extends OperatorStory {
         assertHas(state, "tls-creds: 'objlibvirt_migrate_tls0'");
         assertTrue(state.lines().filter(line -> line.contains(":49152")).count() >= 3, state);
         pair.attempt("h1", "virsh migrate-setspeed moved 1000");
-        await("it has arrived", () -> order("vm show moved").contains("running on h2"));
+        order("--wait vm migrate moved h2");
         order("--wait vm migrate moved h1");
         assertCountsOn("moved");
     }
@@ -84,7 +84,7 @@ class TlsMigrationIT extends OperatorStory {
     @Test
     void shouldNameTheFileThatEitherHostLacks() throws Exception {
         pair.type("h2", "rm -r /etc/pki/qemu");
-        assertHas(failure(), "/etc/pki/qemu/ca-cert.pem");
+        assertHas(failure(), "of h2): Unable to access credentials /etc/pki/qemu/ca-cert.pem");
         assertHas(doctor("h2", "TLS"), "/etc/pki/qemu/ca-cert.pem is missing");
         await("h2 has the problem", () -> pair.ask("h2", "status").text().contains("ca-cert.pem is missing"));
 
@@ -118,7 +118,7 @@ class TlsMigrationIT extends OperatorStory {
 
         pair.type("h1", steps.get(0).replace("qemu-ca", "other-ca"));
         issue("other-ca", steps.get(1), List.of("h2"));
-        assertHas(failure(), "certificate");
+        assertHas(failure(), "known issuer");
     }
 
     @Test
@@ -128,7 +128,8 @@ class TlsMigrationIT extends OperatorStory {
             order("vm migrate moved h2");
             pair.type("h1", "until virsh domjobinfo moved | grep -q 'Data processed'; do sleep .02; done");
             pair.type(end.substring(0, 2), end.substring(3));
-            await("it is over", () -> !order("vm show moved").contains("migrating"));
+            await("it is over", () -> order("vm list").matches("(?s).*moved +running.*"));
+            assertTrue(pair.machines.runs("h1", "moved"));
             pair.type("h1", "virsh migrate-setspeed moved 1000");
             assertCountsOn("moved");
         }
@@ -137,7 +138,6 @@ class TlsMigrationIT extends OperatorStory {
     /** Returns why the guest cannot migrate. It must go on running. */
     private String failure() throws Exception {
         Reply reply = pair.ask("h1", "--wait vm migrate moved h2");
-        System.out.println("SAID " + reply.text());
         assertNotEquals(0, reply.code(), reply::text);
         assertFalse(pair.machines.runs("h2", "moved"));
         assertCountsOn("moved");

@@ -188,7 +188,7 @@ class MigrationTlsTest {
         try (LibvirtDomains here = new LibvirtDomains(root, TestDriver.URI, Duration.ofSeconds(30))) {
             assertFinds(
                     Level.OK,
-                    "large has 64 GiB of memory, which can take 8 minutes",
+                    "large has 64 GiB of memory, which can take 9 minutes",
                     LibvirtChecks.memoryRoute(here, TUNNEL, vms).orElseThrow());
             assertEquals(Optional.empty(), LibvirtChecks.memoryRoute(here, TUNNEL, vms.subList(0, 1)));
             for (LibvirtRoute other :
