@@ -40,18 +40,21 @@ final class MoveObstacles {
 
     private final LibvirtHost host;
     private final DomainJobs jobs;
+    private final StrandedMedia media;
     private final Map<VmId, Fact<FutureTask<String>>> questions = new ConcurrentHashMap<>();
     private final Map<VmId, Fact<String>> refusals = new ConcurrentHashMap<>();
 
     MoveObstacles(LibvirtHost host, DomainJobs jobs) {
         this.host = host;
         this.jobs = jobs;
+        media = new StrandedMedia(host);
     }
 
     /** Returns false if the domain with this status file has no obstacle, which saves parsing the file. */
     boolean mayHaveOne(VmId vm, String status) throws IOException {
         return FOR_QEMU.matcher(status).find()
                 || FOR_LIBVIRT.matcher(status).find()
+                || StrandedMedia.mayBeIn(status)
                 || refusals.containsKey(vm)
                 || !host.copies.ownDisks(vm).isEmpty();
     }
@@ -66,10 +69,13 @@ final class MoveObstacles {
                 HostDevices.unmovable(running, host.paths.root().resolve("sys"));
         if (device.isPresent()) {
             return "it uses " + device.get() + " of its host";
-        } else if (TpmEmulator.migrationProblem(host, running).isPresent()) {
+        } else if (TpmEmulator.obstacle(host, running).isPresent()) {
             return "its host's libvirt or swtpm cannot migrate its TPM safely";
         }
         String found = libvirtsRule(vm, running);
+        if (found.isEmpty()) {
+            found = media.of(vm, running);
+        }
         if (found.isEmpty() && FOR_QEMU.matcher(running.text()).find()) {
             found = qemusBlocker(vm, running, hasJob);
         }

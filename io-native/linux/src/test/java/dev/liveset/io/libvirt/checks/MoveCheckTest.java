@@ -147,6 +147,57 @@ class MoveCheckTest {
     }
 
     @Test
+    void shouldNameADeletedIsoAndTheCommandThatEjectsIt() throws Exception {
+        Path iso = Files.createFile(root.resolve("virtinst-4fx0_a7k-cloudinit.iso"));
+        saveDomain(drive(iso, ""));
+        assertEquals(Optional.of(VmMobility.FREE), check.of(VM));
+
+        Files.delete(iso);
+        saveDomain(drive(iso, ""));
+        assertEquals(
+                "it holds the deleted virtinst-4fx0_a7k-cloudinit.iso; run 'virsh change-media db sda --eject --live'",
+                check.of(VM).orElseThrow().obstacle());
+
+        saveDomain("<devices><disk device='cdrom'><target dev='sda'/></disk></devices>");
+        assertEquals(Optional.of(VmMobility.FREE), check.of(VM));
+    }
+
+    @Test
+    void shouldKeepTheCommandWholeWhateverTheNames() throws Exception {
+        String xml =
+                text(IDLE).replace("</uuid>", "</uuid><name>it's</name>" + drive(root.resolve("x".repeat(99)), ""));
+        replace(xml);
+        String obstacle = check.of(VM).orElseThrow().obstacle();
+        assertTrue(obstacle.endsWith(VM.vm() + " sda --eject --live'") && obstacle.length() <= 124, obstacle);
+    }
+
+    @Test
+    void shouldLeaveAnOptionalMediumToLibvirtAndARequiredOneToTheStartCheck() throws Exception {
+        Path iso = root.resolve("gone.iso");
+        saveDomain(drive(iso, "startupPolicy='optional'"));
+        assertEquals(Optional.of(VmMobility.FREE), check.of(VM));
+
+        host.files.create(
+                VM.vm(), "<domain><name>db</name><uuid>" + VM.vm() + "</uuid>" + drive(iso, "") + "</domain>");
+        saveDomain(drive(iso, ""));
+        assertEquals(Optional.of(VmMobility.FREE), check.of(VM));
+    }
+
+    @Test
+    void shouldKnowThatAnInstallersDeletedKernelCannotMigrate() throws Exception {
+        saveDomain("<os><kernel>" + root.resolve("vmlinuz") + "</kernel></os>");
+        assertTrue(check.of(VM).orElseThrow().obstacle().contains("deleted kernel"));
+    }
+
+    private static String drive(Path iso, String policy) {
+        return """
+                <devices><disk type='file' device='cdrom'>
+                  <driver name='qemu' type='raw'/>
+                  <source file='%s' %s/><target dev='sda'/>
+                </disk></devices>""".formatted(iso, policy);
+    }
+
+    @Test
     void shouldRememberARefusalUntilTheDevicesChange() throws Exception {
         String devices = "<devices><sound><alias name='sound0'/></sound></devices>";
         saveDomain(devices);
