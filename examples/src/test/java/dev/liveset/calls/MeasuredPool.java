@@ -149,7 +149,7 @@ final class MeasuredPool {
         List<String> words = List.of(line.split(" ", -1));
         Request request = Request.of(words);
         return Reports.has(request.verb()) && !Reports.isShort(request.verb(), request)
-                ? Reports.of(request.verb(), request, client, client.view().join())
+                ? Reports.of(request.verb(), request, client, client.view().join(), Map::of)
                 : ControlClient.ask(socketDirectory, words);
     }
 

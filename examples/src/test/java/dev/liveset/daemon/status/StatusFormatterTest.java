@@ -39,6 +39,7 @@ import dev.liveset.sim.SimPools;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,10 @@ class StatusFormatterTest {
     }
 
     private void host(int host, boolean armed, Claim... claims) {
+        host(host, armed, List.of(), claims);
+    }
+
+    private void host(int host, boolean armed, List<Claim> otherGuests, Claim... claims) {
         manifests[host] = new Manifest(
                 host,
                 5,
@@ -82,7 +87,7 @@ class StatusFormatterTest {
                 0,
                 false,
                 false,
-                List.of(),
+                otherGuests,
                 0,
                 false,
                 false,
@@ -136,6 +141,20 @@ class StatusFormatterTest {
 
     private String text() {
         return new StatusFormatter(view()).status(false);
+    }
+
+    @Test
+    void shouldNameTheGuestsOutsideThePoolWithoutCallingThemAProblem() {
+        assertFalse(text().contains("outside the pool"));
+        host(0, true, List.of(runs(WEB, 0)));
+        host(2, true, List.of(runs(MAIL, 2)));
+
+        StatusFormatter status = new StatusFormatter(view(), Map.of(WEB.uuid(), "web"));
+
+        String text = status.status(false);
+        assertTrue(text.contains("not protected: web on h1, " + MAIL + " on h3."), text);
+        assertTrue(text.contains("No problems."), text);
+        assertTrue(status.statusJson().contains("\"other_guests\":{\"h1\":[\"web\"]"), status::statusJson);
     }
 
     @Test

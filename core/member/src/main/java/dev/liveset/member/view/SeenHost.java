@@ -189,6 +189,11 @@ public final class SeenHost extends HostView {
     }
 
     @Override
+    public List<UUID> otherGuests() {
+        return facts.otherGuests;
+    }
+
+    @Override
     public List<VmView> unmovableVms() {
         Set<UUID> stuck = pool.explanations().unmovable(this);
         return vms.stream()

@@ -11,6 +11,7 @@ import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.status.Reports;
 import dev.liveset.daemon.support.Terminal;
+import dev.liveset.daemon.vms.GuestNames;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolView;
 import java.io.PrintWriter;
@@ -108,7 +109,12 @@ public final class RunningHost {
                 return Optional.empty();
             }
             try {
-                return Optional.of(Reports.of(verb, request, pool, view));
+                return Optional.of(Reports.of(
+                        verb,
+                        request,
+                        pool,
+                        view,
+                        () -> GuestNames.parse(reply("host", "guest-names").text())));
             } catch (LivesetException e) {
                 return Optional.of(request.refuse(e));
             }

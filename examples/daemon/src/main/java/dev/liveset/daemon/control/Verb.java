@@ -167,6 +167,7 @@ public enum Verb {
     HOST_PLAN(Needs.VMS, "host plan-maintenance [--anyway] [--force] [HOST]...", ""),
     HOST_NAME(Needs.POOL, "host name", ""),
     HOST_NAMES(Needs.POOL, "host names", ""),
+    HOST_GUESTS(Needs.NOTHING, "host guest-names", ""),
     HOST_HERE(Needs.NOTHING, "host here [HOST]", ""),
     HOST_OTHER(Needs.NOTHING, "host other HOST", ""),
     HOST_PROCESS(Needs.NOTHING, "host process", ""),

@@ -7,9 +7,12 @@ import dev.liveset.daemon.control.Verb;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Renders the commands that only show the pool, in the daemon and in the command line alike. */
 public final class Reports {
@@ -30,9 +33,16 @@ public final class Reports {
         return verb != Verb.VM_LIST && !hasAllEvents;
     }
 
-    /** Throws {@link LivesetException} if the request names something that the pool does not have. */
-    public static Reply of(Verb verb, Request request, Pool pool, PoolView view) {
-        StatusFormatter status = new StatusFormatter(view);
+    /**
+     * Throws {@link LivesetException} if the request names something that the pool does not have.
+     *
+     * @param guestNames is asked only if the report has guests outside the pool
+     */
+    public static Reply of(
+            Verb verb, Request request, Pool pool, PoolView view, Supplier<Map<UUID, String>> guestNames) {
+        boolean showsGuests = verb == Verb.STATUS
+                && view.hosts().stream().anyMatch(host -> !host.otherGuests().isEmpty());
+        StatusFormatter status = new StatusFormatter(view, showsGuests ? guestNames.get() : Map.of());
         boolean json = request.json();
         String text = switch (verb) {
             case WHY -> why(request, pool, view);

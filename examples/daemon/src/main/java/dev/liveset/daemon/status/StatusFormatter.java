@@ -10,6 +10,7 @@ import dev.liveset.member.Problem;
 import dev.liveset.member.UpdateStatus;
 import dev.liveset.member.VmView;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,11 +35,19 @@ public final class StatusFormatter {
     private static final int OF_A_KIND = 2;
 
     private static final int HOSTS_IN_STATUS = 8;
+    private static final int GUESTS_IN_STATUS = 12;
 
     private final PoolView view;
+    private final Map<UUID, String> guestNames;
 
     public StatusFormatter(PoolView view) {
+        this(view, Map.of());
+    }
+
+    /** @param guestNames of the guests outside the pool. One without a name is shown by its id. */
+    StatusFormatter(PoolView view, Map<UUID, String> guestNames) {
         this.view = view;
+        this.guestNames = guestNames;
     }
 
     /** The word for the state of a host or a VM, in all messages and on the page. */
@@ -62,7 +71,27 @@ public final class StatusFormatter {
             }
         }
         boolean fits = view.hosts().size() <= HOSTS_IN_STATUS;
-        return text + "\n" + (fits ? hosts() : "To list the hosts: liveset host list\n");
+        return text + "\n" + (fits ? hosts() : "To list the hosts: liveset host list\n") + otherGuests();
+    }
+
+    private String otherGuests() {
+        List<String> guests = new ArrayList<>();
+        for (HostView host : view.hosts()) {
+            otherGuests(host).forEach(guest -> guests.add(PlainText.of(guest) + " on " + host.name()));
+        }
+        if (guests.isEmpty() || view.isLivesetOnly()) {
+            return "";
+        }
+        String names = guests.size() <= GUESTS_IN_STATUS ? String.join(", ", guests) : TextTable.few(guests);
+        return "\nRunning outside the pool, so not protected: " + names + ".\n"
+                + "  To protect one, run on its host: liveset vm protect NAME\n";
+    }
+
+    private List<String> otherGuests(HostView host) {
+        return host.otherGuests().stream()
+                .map(id -> guestNames.getOrDefault(id, id.toString()))
+                .sorted()
+                .toList();
     }
 
     private void report(Problem problem, boolean verbose, StringBuilder text) {
@@ -262,6 +291,13 @@ public final class StatusFormatter {
         update().ifPresent(update -> all.put("update", updateMap(update)));
         all.put("troubles", view.problems().stream().map(this::problemMap).toList());
         all.put("hosts", view.hosts().stream().map(StatusFormatter::hostMap).toList());
+        Map<String, Object> guests = new TreeMap<>();
+        view.hosts().stream()
+                .filter(host -> !host.otherGuests().isEmpty())
+                .forEach(host -> guests.put(host.name(), otherGuests(host)));
+        if (!guests.isEmpty()) {
+            all.put("other_guests", guests);
+        }
         return JsonText.of(all);
     }
 

@@ -103,6 +103,21 @@ public final class HookProbe {
         }
     }
 
+    /**
+     * Like {@link #prove}, but throws if libvirt does not call the hook. A libvirtd that is down, or that this process
+     * cannot reload, is no error: it loads the hook when it starts, and the hypervisor then probes it.
+     */
+    public void proveIfPossible() throws IOException, InterruptedException {
+        try {
+            Optional<String> trouble = hook.seesLibvirtd() ? prove() : Optional.empty();
+            if (trouble.isPresent() && hook.canLoad()) {
+                throw new IOException(trouble.get());
+            }
+        } catch (LibvirtException e) {
+            // libvirtd does not answer.
+        }
+    }
+
     private BlockedException blocked() {
         return new BlockedException(
                 "libvirt cannot run " + hook.script()

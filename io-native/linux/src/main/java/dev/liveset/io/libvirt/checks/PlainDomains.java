@@ -18,6 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +30,10 @@ public final class PlainDomains {
     private static final long RENEW_NANOS = 10_000_000_000L;
 
     private static final long LOOKUP_NANOS = 1_000_000_000L;
+
+    /** The first two lines of a domain in a list. Its name is followed by that of its host. */
+    private static final Pattern NAME =
+            Pattern.compile("(?m)^(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\nname\t(.*) on \\S*$");
 
     /** A search for the files behind a domain's disks. It has its own thread, because their storage may hang. */
     private record Lookup(String named, FutureTask<String> resolved) {}
@@ -97,6 +103,18 @@ public final class PlainDomains {
         } catch (TimeoutException e) {
             return named;
         }
+    }
+
+    /** Returns the names of the domains in all hosts' lists. */
+    public static Map<VmId, String> names(LibvirtHost host) {
+        Map<VmId, String> names = new HashMap<>();
+        for (String list : host.files.marks().plainDomains().values()) {
+            Matcher domain = NAME.matcher(list);
+            while (domain.find()) {
+                names.put(VmId.parse(domain.group(1)), domain.group(2));
+            }
+        }
+        return names;
     }
 
     /**

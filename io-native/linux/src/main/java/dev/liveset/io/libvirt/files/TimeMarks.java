@@ -31,6 +31,9 @@ public final class TimeMarks {
     /** The mark of a migration that is no longer renewed counts this long. */
     private static final long MIGRATION_MILLIS = 30_000;
 
+    /** A tool that has undefined a domain gets this long to delete its disks too. */
+    private static final long UNDEFINED_MILLIS = 600_000;
+
     /** Some file systems keep only whole seconds. */
     private static final long ROUNDING_MILLIS = 2_000;
 
@@ -42,6 +45,7 @@ public final class TimeMarks {
     private static final String RUNNING = ".running";
     private static final String COUNTS = ".counts";
     private static final String SAVED = ".saved-to-file";
+    private static final String UNDEFINED = ".undefined";
     private static final String HANDED_OVER = ".handed-over";
     private static final Map<String, String> FIRMWARE =
             Map.of(FirmwareState.TPM, ".tpm", FirmwareState.VARIABLES, ".variables");
@@ -215,6 +219,22 @@ public final class TimeMarks {
                 && Files.readString(path(vm, SAVED)).equals(run);
     }
 
+    /** Notes that another tool has undefined the VM's domain. */
+    public void noteUndefined(VmId vm) {
+        set(vm, UNDEFINED);
+    }
+
+    public boolean wasUndefined(VmId vm) {
+        return path(vm, UNDEFINED).toFile().exists();
+    }
+
+    /** Removes the mark of {@link #noteUndefined} if it is old. */
+    public void expireUndefined(VmId vm) {
+        if (!isRecent(path(vm, UNDEFINED).toFile(), UNDEFINED_MILLIS)) {
+            path(vm, UNDEFINED).toFile().delete();
+        }
+    }
+
     public boolean hasLook(VmId vm) {
         return Files.exists(path(vm, MIRRORED));
     }
@@ -278,7 +298,7 @@ public final class TimeMarks {
 
     void remove(VmId vm) {
         Stream.concat(
-                        Stream.of(STARTING, LOOKING, MIRRORED, RUNNING, COUNTS, HANDED_OVER, SAVED),
+                        Stream.of(STARTING, LOOKING, MIRRORED, RUNNING, COUNTS, HANDED_OVER, SAVED, UNDEFINED),
                         FIRMWARE.values().stream())
                 .forEach(ending -> path(vm, ending).toFile().delete());
     }
