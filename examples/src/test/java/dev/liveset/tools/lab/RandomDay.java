@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 
 /**
  * One day in the life of a protected VM, drawn from a seed. Its administrator uses virsh on whichever host lists the
- * domain, and ignores refusals. The administrator respects only the windows of LIBVIRT.md, "Changes that can be missed".
+ * domain, and ignores refusals. The administrator respects only LIBVIRT.md, "What the pool cannot see".
  */
 final class RandomDay {
     private static final Duration WINDOW = Duration.ofSeconds(5);
     /** Long enough for the pool to restart a VM once it may. */
     private static final Duration RESTART = Duration.ofSeconds(10);
+
+    private static final String OLD_MOUNT = ": mounts an old copy";
 
     enum Situation {
         QUIET,
@@ -64,7 +66,8 @@ final class RandomDay {
     enum Trap {
         LENT_DISK,
         LOCAL_COPY,
-        OTHER_SHARE,
+        /** The share is copied while the VM runs: first whole, and then without its hidden files. */
+        COPIED_SHARE,
         REJECTED_TPM,
         THROW_AWAY_COPY
     }
@@ -160,6 +163,7 @@ final class RandomDay {
         pair.libvirtLog
                 .unexpected(error -> told.contains(error.split(" : ", 2)[1].strip())
                         || error.contains("nbd-server-stop")
+                        || (error.contains("does not see the disks") && told.contains(OLD_MOUNT))
                         || hasAborted && error.matches(".*(canceled by client|migration successfully aborted)")
                         || error.contains("End of file") && told.contains("the daemon stops"))
                 .forEach(error -> losses.add("libvirtd has logged " + error));
@@ -338,7 +342,11 @@ final class RandomDay {
         switch (trap) {
             case LENT_DISK -> lendDisk(home);
             case LOCAL_COPY -> showOldFiles(other(home), "cp -a stored/. old && mount --bind old images");
-            case OTHER_SHARE -> showOldFiles(other(home), "cp stored/* old && " + DaemonPair.MOUNT + "old images");
+            case COPIED_SHARE -> {
+                for (String copy : List.of("cp -a stored/. old", "cp stored/* old")) {
+                    showOldFiles(other(runner().orElse(home)), copy + " && " + DaemonPair.MOUNT + "old images");
+                }
+            }
             case REJECTED_TPM -> rejectTpm(home);
             case THROW_AWAY_COPY -> tryOnCopies(home);
         }
@@ -359,7 +367,10 @@ final class RandomDay {
     }
 
     private void showOldFiles(String host, String mount) throws Exception {
+        awaitCounting();
         pair.type(host, "mkdir old && " + mount);
+        story.add(host + OLD_MOUNT);
+        order(other(host), "--wait vm migrate " + name + " " + host);
         awaitCounting();
         stop(name);
         order(host, "vm start " + name + " " + host);

@@ -3,11 +3,16 @@ package dev.liveset.io.libvirt.files;
 import dev.liveset.io.libvirt.files.StampCounts.Count;
 import dev.liveset.io.libvirt.files.Stamps.Place;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Counts up the stamps of a VM that runs on this host; see {@link StampCounts}. Counting may block on the storage. */
@@ -19,6 +24,9 @@ public final class StampCounter {
     private final Path mark;
     /** The versions of each place's images and count when it was last counted, or found to be other storage. */
     private final Map<Place, List<Object>> counted = new HashMap<>();
+
+    /** The images beside which a count was written. Where QEMU cannot be asked, they tell a deleted count from a copy. */
+    private final Set<Object> ownFiles = new HashSet<>();
 
     private volatile Run run = new Run(Map.of(), Map.of(), image -> Optional.empty());
 
@@ -87,17 +95,24 @@ public final class StampCounter {
     }
 
     /** Returns empty if a copy has been mounted over the files that it has open. */
-    private static Optional<Count> countUp(Run run, Place place, long noted) throws IOException {
+    private Optional<Count> countUp(Run run, Place place, long noted) throws IOException {
         String stamp = run.stamps.get(place.key());
         long found = StampCounts.numberAt(place, stamp);
-        boolean isInUse = run.images.get(place).stream()
-                .anyMatch(image -> run.hasOpen.apply(image).orElse(found >= noted));
+        List<Path> images = run.images.get(place);
+        List<Object> files = new ArrayList<>();
+        for (Path image : images.stream().filter(Files::exists).toList()) {
+            files.add(Files.readAttributes(image, BasicFileAttributes.class).fileKey());
+        }
+        boolean seemsOwn = found >= noted || files.stream().anyMatch(ownFiles::contains);
+        boolean isInUse =
+                images.stream().anyMatch(image -> run.hasOpen.apply(image).orElse(seemsOwn));
         if (!isInUse) {
             return Optional.empty();
         }
         Path file = place.countFile();
         Count count = new Count(file.getFileName().toString(), stamp, Math.max(found, noted) + 1);
         StampCounts.write(file, List.of(count));
+        ownFiles.addAll(files);
         return Optional.of(count);
     }
 }

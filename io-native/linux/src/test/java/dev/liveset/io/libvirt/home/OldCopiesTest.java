@@ -1,0 +1,316 @@
+package dev.liveset.io.libvirt.home;
+
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.liveset.io.libvirt.files.DataVerdict;
+import dev.liveset.io.libvirt.files.DomainFile;
+import dev.liveset.io.libvirt.files.LibvirtPaths;
+import dev.liveset.io.libvirt.files.StampCounts;
+import java.io.IOException;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The share {@code images} is copied, and templates differ. The VM runs on alpha, and beta would start it. */
+@Timeout(60)
+class OldCopiesTest extends TextHosts {
+    private static final List<String> SOUND = List.of("vda=images/db");
+    private static final String OLD_COPY = "a copy that was made while the VM ran";
+
+    private Path images;
+    private Path mark;
+
+    @BeforeEach
+    void createShare() throws IOException {
+        images = Files.createDirectory(directory.resolve("images"));
+        mark = directory.resolve(".marks/" + VM + ".counts");
+        image("images/db", Instant.now());
+    }
+
+    private void run() throws Exception {
+        start(disk("vda", "images/db"));
+        alpha.keeper.counter().countIfWritten();
+    }
+
+    private void guestWrites() throws IOException {
+        Files.write(images.resolve("db"), new byte[1], APPEND);
+        alpha.keeper.counter().countIfWritten();
+    }
+
+    private void copyShare(CopyOption... options) throws IOException {
+        try (Stream<Path> all = Files.walk(images)) {
+            for (Path file : all.toList()) {
+                Files.copy(file, directory.resolve("other").resolve(images.relativize(file)), options);
+            }
+        }
+    }
+
+    private void swapMounts() throws IOException {
+        Path aside = Files.move(images, directory.resolve("aside"));
+        Files.move(directory.resolve("other"), images);
+        Files.move(aside, directory.resolve("other"));
+    }
+
+    private Path countFile() throws IOException {
+        try (Stream<Path> all = Files.walk(images)) {
+            return all.filter(file -> file.toString().endsWith(".count"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private DataVerdict verdictOnBeta() throws IOException {
+        DomainFile files = new DomainFile(directory);
+        return new DataVerdict(
+                VM, files, beta.firmware(), new LibvirtPaths(beta.state, "qemu:///system"), files.parse(VM));
+    }
+
+    /** Shows alpha a QEMU that has this file open. */
+    private void holdOpen(Path file) throws IOException {
+        Files.writeString(
+                Files.createDirectories(alpha.state.resolve("run/libvirt/qemu")).resolve(".pid"), "9");
+        Files.createSymbolicLink(
+                Files.createDirectories(alpha.state.resolve("proc/9/fd")).resolve("5"), file);
+    }
+
+    @Test
+    void shouldRefuseACopyThatLacksAWriteOfTheSameRun() throws Exception {
+        run();
+        copyShare(COPY_ATTRIBUTES);
+        guestWrites();
+        assertEquals(SOUND, beta.disks());
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    @Test
+    void shouldRefuseACopyWithLaterTimesFromBeforeTheFirstCount() throws Exception {
+        start(disk("vda", "images/db"));
+        copyShare();
+        guestWrites();
+        swapMounts();
+        image("images/db", Instant.now().plusSeconds(3600));
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    @Test
+    void shouldTakeTheCopyForTheLatestAfterAStartAnyway() throws Exception {
+        run();
+        copyShare();
+        guestWrites();
+        swapMounts();
+        beta.startAnyway(disk("vda", "images/db"));
+        assertEquals(SOUND, alpha.disks());
+        swapMounts();
+        assertTrue(alpha.refusal().contains("does not see the disks"), alpha::refusal);
+    }
+
+    @Test
+    void shouldWriteNothingForAnIdleGuestUntilItMigrates() throws Exception {
+        run();
+        copyShare();
+        String noted = Files.readString(mark);
+        alpha.keeper.counter().countIfWritten();
+        assertEquals(noted, Files.readString(mark));
+        assertEquals(SOUND, beta.disks());
+
+        alpha.keeper.counter().count();
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    @Test
+    void shouldAcceptAShareThatWasMovedAfterTheLastWrite() throws Exception {
+        run();
+        guestWrites();
+        copyShare();
+        swapMounts();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldNotDoubtAnImageWhoseTimeAPowerCutOrASteppedClockHasSetBack() throws Exception {
+        run();
+        guestWrites();
+        image("images/db", Instant.now().minusSeconds(86_400));
+        assertEquals(SOUND, beta.disks());
+        alpha.keeper.counter().countIfWritten();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldNotDoubtAfterTheMarkWasLostOrDamaged() throws Exception {
+        run();
+        String former = Files.readString(mark);
+        guestWrites();
+        for (String text : List.of(former, "", "\0\0\0", "a b c\n")) {
+            Files.writeString(mark, text);
+            assertEquals(SOUND, beta.disks());
+        }
+    }
+
+    @Test
+    void shouldNoteNoCountThatTheShareDidNotTake() throws Exception {
+        run();
+        String noted = Files.readString(mark);
+        Path count = countFile();
+        Files.delete(count);
+        Path obstacle = Files.createDirectories(count.resolve("obstacle"));
+        guestWrites();
+        assertEquals(noted, Files.readString(mark));
+
+        Files.delete(obstacle);
+        Files.delete(count);
+        alpha.keeper.counter().countIfWritten();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldPutBackTheDeletedCountOfAnIdleGuest() throws Exception {
+        run();
+        holdOpen(images.resolve("db"));
+        Files.delete(countFile());
+        alpha.keeper.counter().countIfWritten();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldIgnoreTheCountsOnceAHostThatDoesNotCountHasStampedTheDisks() throws Exception {
+        run();
+        Files.delete(countFile());
+        beta.run = alpha.run;
+        beta.runs(disk("vda", "images/db"));
+        assertEquals(SOUND, alpha.disks());
+    }
+
+    @Test
+    void shouldNotCountAfterTheVmHasGoneOnElsewhere() throws Exception {
+        run();
+        beta.run = alpha.run;
+        beta.runs(disk("vda", "images/db"));
+        beta.keeper.counter().countIfWritten();
+        String counted = Files.readString(countFile());
+        guestWrites();
+        assertEquals(counted, Files.readString(countFile()));
+        assertEquals(SOUND, alpha.disks());
+    }
+
+    @Test
+    void shouldNeitherCountNorStampACopyThatWasMountedOverTheRunningVm() throws Exception {
+        run();
+        copyShare();
+        guestWrites();
+        swapMounts();
+        holdOpen(directory.resolve("other/db"));
+        alpha.keeper.counter().count();
+        alpha.restartAgent();
+        alpha.keeper.follow();
+        alpha.keeper.counter().count();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+        swapMounts();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldReadTheMarkOfARunningVmOnlyAfterANewMount() throws Exception {
+        run();
+        copyShare();
+        StampCounts counts = new StampCounts();
+        assertTrue(verdictOnBeta().withCounts(counts).isSound());
+        guestWrites();
+        String noted = Files.readString(mark);
+        Files.writeString(mark, noted.replace(" 0", " 9"));
+        assertTrue(verdictOnBeta().withCounts(counts).isSound());
+        Files.writeString(mark, noted);
+
+        swapMounts();
+        assertTrue(verdictOnBeta().withCounts(counts).barsMigration());
+        assertTrue(verdictOnBeta().withCounts(counts).barsMigration());
+        swapMounts();
+        assertTrue(verdictOnBeta().withCounts(counts).isSound());
+    }
+
+    private String overTemplate(String more) {
+        return disk(
+                "vda", "images/db", "<backingStore type='file'>" + source("templates/os") + "</backingStore>" + more);
+    }
+
+    private void download(String content) throws IOException {
+        Path templates = Files.createDirectories(directory.resolve("templates"));
+        Path draft = Files.writeString(templates.resolve("draft"), content);
+        Files.deleteIfExists(templates.resolve("os"));
+        Files.move(draft, templates.resolve("os"));
+    }
+
+    private void awaitDigest(Host host) throws Exception {
+        while (!Files.readString(record).contains("template:")
+                && !Thread.currentThread().isInterrupted()) {
+            host.keeper.follow();
+        }
+    }
+
+    private void runOverTemplate() throws Exception {
+        download("monday");
+        start(overTemplate(""));
+        awaitDigest(alpha);
+    }
+
+    @Test
+    void shouldStartAnOverlayOnlyOnTheContentOfItsTemplate() throws Exception {
+        runOverTemplate();
+        for (String other : List.of("friday", "a longer one")) {
+            download(other);
+            alpha.restartAgent();
+            alpha.keeper.follow();
+            assertTrue(beta.refusal().contains("/templates/os has other content"), beta::refusal);
+            assertTrue(verdictOnBeta().barsMigration());
+        }
+        download("monday");
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldTakeAnotherTemplateForTheRightOneAfterAStartAnyway() throws Exception {
+        runOverTemplate();
+        download("friday");
+        beta.startAnyway(overTemplate(""));
+        awaitDigest(beta);
+        assertEquals(SOUND, alpha.disks());
+        download("monday");
+        assertFalse(verdictOnBeta().isSound());
+    }
+
+    @Test
+    void shouldNotDoubtATemplateIntoWhichTheVmIsCommitting() throws Exception {
+        runOverTemplate();
+        alpha.runs(overTemplate("<mirror job='active-commit'>" + source("templates/os") + "</mirror>"));
+        download("half merged");
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldNotDoubtATemplateThatTheDefinitionNoLongerUses() throws Exception {
+        runOverTemplate();
+        download("friday");
+        define(disk("vda", "images/db"));
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldAcceptAnyTemplateUnderTheRecordOfAnEarlierRelease() throws Exception {
+        runOverTemplate();
+        Files.writeString(record, Files.readString(record).replaceAll(".*template:.*\n", ""));
+        download("friday");
+        assertEquals(SOUND, beta.disks());
+    }
+}
