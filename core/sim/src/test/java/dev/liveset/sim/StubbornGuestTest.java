@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Reason;
+import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.ForwardingHypervisor;
@@ -15,6 +16,7 @@ import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,6 +37,7 @@ class StubbornGuestTest extends PoolFixture {
     /** It follows the contract of 0.7.0, and returns false because it has cut the power. */
     private boolean cutsByItself;
 
+    private final List<Long> timeouts = new ArrayList<>();
     private int requests;
     private int powerCuts;
     private UUID db;
@@ -54,12 +57,15 @@ class StubbornGuestTest extends PoolFixture {
         @Override
         public boolean shutDown(VmStop order, Duration timeout) throws Exception {
             isPaused &= !resumes;
-            if (isPaused) {
+            if (!running().contains(order.vm())) {
+                return true;
+            } else if (isPaused) {
                 return false;
             } else if (cutsByItself) {
                 super.stop(order);
             }
             requests++;
+            timeouts.add(timeout.toSeconds());
             return shutsDown && super.shutDown(order, timeout);
         }
 
@@ -95,7 +101,7 @@ class StubbornGuestTest extends PoolFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"stop", "restart", "migrate"})
+    @ValueSource(strings = {"restart", "migrate"})
     void shouldFailAndKeepTheGuestProtected(String verb) {
         begin();
         CommandResult result = pool.await(order(verb, false).done());
@@ -109,6 +115,97 @@ class StubbornGuestTest extends PoolFixture {
         pool.play("power-off h2 for 600").runUntil(() -> pool.bootsOf(db) == 2);
     }
 
+    private VmView.State state() {
+        return view().vm(db).orElseThrow().state();
+    }
+
+    private void stopInVain() {
+        CommandResult result = pool.await(operations().stop(db).done());
+        assertEquals(CommandResult.Status.UNKNOWN, result.status());
+        assertKeptPower(result.sentence());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"halt-vm", "obeys", "power-off h2 for 30", "power-off h1 for 30", "restart-agent h2 for 0.8"})
+    void shouldLeaveAVmDownWhoseGuestEndsAfterItsTimeout(String event) throws Exception {
+        begin();
+        stopInVain();
+        pass(70);
+        if (event.contains(" ")) {
+            pool.play(event);
+            pass(100);
+        }
+        if (event.equals("obeys")) {
+            shutsDown = true;
+        } else if (!at("db").isEmpty()) {
+            pool.host("h2").stopVm(db);
+        }
+        pass(70);
+
+        assertEquals(List.of("", 1, 0, VmView.State.STOPPED), List.of(at("db"), pool.bootsOf(db), powerCuts, state()));
+    }
+
+    @Test
+    void shouldShowAStandingStopWithoutABreakAndRemindTheGuestBriefly() {
+        begin("shutdown-timeout=90s");
+        stopInVain();
+        for (int second = 0; second < 130; second++) {
+            pass(1);
+            Problem problem = view().vm(db).orElseThrow().whyNotRunning().orElseThrow();
+            assertTrue(problem.message().startsWith("VM db is being stopped"), problem::toString);
+        }
+
+        assertEquals(List.of(90L, 6L, 6L), timeouts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 45, 50, 52, 54, 56, 58, 60})
+    void shouldCallAStandingStopOffWithoutAReboot(int seconds) {
+        begin("shutdown-timeout=90s");
+        stopInVain();
+        pass(seconds);
+        done(operations().start(db).done());
+        shutsDown = true;
+        pass(70);
+
+        assertEquals(List.of("h2", 1, VmView.State.RUNNING), List.of(at("db"), pool.bootsOf(db), state()));
+        assertEquals(List.of(), view().problems());
+        done(operations().stop(db).done());
+        assertEquals(90, timeouts.get(timeouts.size() - 1));
+    }
+
+    @Test
+    void shouldCallOffAStopThatHasMetAMove() {
+        begin();
+        done(operations().migrate(db, host("h3")).written());
+        pool.runUntil(() -> requests > 0);
+        stopInVain();
+        done(operations().start(db).done());
+        pass(70);
+
+        assertEquals(List.of("h2", 1, VmView.State.RUNNING), List.of(at("db"), pool.bootsOf(db), state()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"force", "pool off", "maintenance"})
+    void shouldEndAStandingStopByForce(String way) {
+        begin();
+        stopInVain();
+        switch (way) {
+            case "force" -> done(operations().forceStop(db).done());
+            case "pool off" -> {
+                done(operations().poolOff());
+                pass(10);
+                done(operations().poolOn());
+            }
+            default -> done(operations().forceMaintenance(host("h2"), false));
+        }
+        pass(30);
+
+        assertEquals(List.of("", 1, 1), List.of(at("db"), pool.bootsOf(db), powerCuts));
+    }
+
     @ParameterizedTest
     @CsvSource({"stop,'',0", "restart,h2,0", "migrate,h3,1"})
     void shouldCutThePowerOnceWhenForced(String verb, String host, int asked) {
@@ -119,7 +216,7 @@ class StubbornGuestTest extends PoolFixture {
 
         done(operations().start(db).done());
         assertEquals(
-                CommandResult.Status.REFUSED,
+                CommandResult.Status.UNKNOWN,
                 pool.await(operations().stop(db).done()).status());
         assertEquals(1, powerCuts);
     }
@@ -222,7 +319,9 @@ class StubbornGuestTest extends PoolFixture {
         pass(20);
 
         assertEquals(List.of("h3", 1, 0), List.of(at("db"), pool.bootsOf(db), powerCuts));
-        assertEquals(VmView.State.RUNNING, view().vm(db).orElseThrow().state());
+        assertEquals(VmView.State.STOPPING, state());
+        done(operations().start(db).done());
+        assertEquals(List.of("h3", 1, VmView.State.RUNNING), List.of(at("db"), pool.bootsOf(db), state()));
     }
 
     @Test

@@ -187,7 +187,7 @@ class VmCareTest {
     @Test
     void aSlowGuestShutsDownWithALongerTimeout() {
         minutesToShutDown = 10;
-        assertTrue(pool.await(pool.member("h1").operations().stop(db.uuid()).done())
+        assertTrue(pool.await(pool.member("h1").operations().restart(db.uuid()).done())
                 .sentence()
                 .contains("has not shut down in time"));
         assertTrue(pool.journal().history(db.uuid()).stream()

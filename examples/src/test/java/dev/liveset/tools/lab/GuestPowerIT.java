@@ -18,7 +18,9 @@ class GuestPowerIT extends OperatorStory {
         order("--wait vm start deaf h1");
         String run = pair.type("h1", "virsh domid deaf");
 
-        assertHas(pair.attempt("h2", "liveset vm stop --wait deaf"), "add --force");
+        order("vm stop deaf");
+        await("the stop stands", () -> pair.ask("h2", "status").text().contains("liveset vm stop --force deaf"));
+        order("--wait vm start deaf");
         order("vm set deaf hosts=h1 maintenance=stop");
         assertHas(pair.attempt("h2", "liveset host maintenance h1"), "add --force");
         assertEquals(run, pair.type("h1", "virsh domid deaf"));

@@ -105,7 +105,7 @@ final class DownReasons {
             return null;
         }
         String state = reason.code == Code.VM_STOP_FAILING
-                ? "still on " + picture.name(reason.host)
+                ? (isStopStanding(vm) ? "being stopped, and still on " : "still on ") + picture.name(reason.host)
                 : vm.isUp()
                         ? "not working"
                         : vm.state() == State.UNKNOWN
@@ -219,12 +219,15 @@ final class DownReasons {
         if (vm.state() == State.STARTING && vm.shouldRun() && vm.claim().problem() == Claim.Problem.DISK_LOCKED) {
             return locked(vm);
         }
+        if (vm.staysUp() && picture.table().intent().poolOff()) {
+            return null; // Its host is about to cut its power.
+        }
         int host = vm.hostIndex();
         String name = picture.name(host);
         String advice = "Fix the cause on " + name + ". The pool keeps trying.";
         return picture.error(CallError.ofStop(vm.record().vm()), host)
                 .map(words -> vm.staysUp()
-                        ? new Reason(Code.VM_STOP_FAILING, host, words, PowerCut.ADVICE + ".")
+                        ? new Reason(Code.VM_STOP_FAILING, host, words, adviceForStayingUp(vm))
                         : new Reason(Code.VM_STOP_FAILING, host, "the hypervisor cannot stop it: " + words, advice))
                 .or(() -> picture.error(CallError.ofStart(vm.record().vm()), host)
                         .map(words -> new Reason(
@@ -233,6 +236,15 @@ final class DownReasons {
                                 "it failed to start on " + name + ": " + words,
                                 isProtected(vm.record()) ? advice : "Fix the cause on " + name + ".")))
                 .orElse(null);
+    }
+
+    private static boolean isStopStanding(SeenVm vm) {
+        return vm.staysUp() && !vm.record().desiredRunning();
+    }
+
+    private static String adviceForStayingUp(SeenVm vm) {
+        String outlook = "It stays down once its guest halts. To keep it running instead, start it. ";
+        return (isStopStanding(vm) ? outlook : "") + PowerCut.ADVICE + ".";
     }
 
     /** Confirming that such a host is off would be false. */
@@ -285,7 +297,7 @@ final class DownReasons {
                         Code.VM_HUNG,
                         host,
                         "its guest is not responding, and " + name + " is not allowed to reset it now",
-                        "Check its console, or stop it.");
+                        "Check its console, or cut its power.");
         };
     }
 

@@ -46,7 +46,8 @@ final class LocalProblems {
                     Finding.ofReport(Code.OWN_HYPERVISOR_SILENT, news.sentence(), "Check its service.")
                             .about(here));
         } else if (news instanceof PoolNews.Paused paused) {
-            Finding problem = Finding.of(Code.VM_PAUSED, news.sentence(), "Resume it in the hypervisor, or stop it.");
+            Finding problem =
+                    Finding.of(Code.VM_PAUSED, news.sentence(), "Resume it in the hypervisor, or cut its power.");
             set(paused.paused(), problem.about(news.vm(), name(news, table)).on(here));
         } else if (news instanceof PoolNews.TwoCopies) {
             add(of(Code.VM_RAN_TWICE, news).about(news.vm(), name(news, table)).on(here));

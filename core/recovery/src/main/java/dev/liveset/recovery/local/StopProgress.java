@@ -27,7 +27,7 @@ final class StopProgress {
     private State state = State.NONE;
     private Guest guest = Guest.UNASKED;
     private long beganNanos = RecoveryView.NEVER;
-    private long staysUpNanos;
+    private long reminderNanos;
     private VmStop.Reason reason = VmStop.Reason.UNDO;
     private int nextHost = -1;
     private Answer.Kind answer = Answer.Kind.STOPPED;
@@ -66,13 +66,14 @@ final class StopProgress {
         guest = next;
     }
 
-    void onStaysUp(long nowNanos) {
+    /** @param dueNanos when the guest is to be asked again */
+    void onStaysUp(long dueNanos) {
         guest = Guest.STAYS_UP;
-        staysUpNanos = nowNanos;
+        reminderNanos = dueNanos;
     }
 
-    long staysUpNanos() {
-        return staysUpNanos;
+    boolean isReminderDue(long nowNanos) {
+        return nowNanos - reminderNanos >= 0;
     }
 
     /** @param why says that the guest's power is being cut; empty if it is not */

@@ -3,6 +3,7 @@ package dev.liveset.sim.checkers;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.PowerCut;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimGuests;
@@ -44,11 +45,20 @@ public final class VmsRun {
             return "VM commands were undone without a warning: '" + commands.lostInSilence() + "'";
         }
         for (VmRecord vm : pool.changes().table().vms()) {
-            if (haveHostsSettled && copies(vm) > (mayRun(vm) ? 1 : 0)) {
+            if (haveHostsSettled && copies(vm) > (mayRun(vm) || awaitsItsGuest(vm) ? 1 : 0)) {
                 return "VM " + vm.name() + (mayRun(vm) ? " runs twice" : " still runs");
             }
         }
         return "";
+    }
+
+    /** A stop that is not forced stands until the guest halts. */
+    private boolean awaitsItsGuest(VmRecord vm) {
+        return !vm.desiredRunning()
+                && vm.attributes().get(PowerCut.FORCED).isEmpty()
+                && pool.hosts().stream()
+                        .anyMatch(host ->
+                                host.hypervisor().runs(vm.vm()) && pool.guests().staysUp(vm.vm(), host));
     }
 
     private int copies(VmRecord vm) {

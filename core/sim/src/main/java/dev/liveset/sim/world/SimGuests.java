@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The faults that leave a host alive but keep a VM from working, and what they have done to the VMs. */
@@ -44,11 +43,8 @@ public final class SimGuests {
     /** A guest stays hung when it is migrated. */
     private final Set<VmId> hung = new HashSet<>();
 
-    /** The guests that were paused, or have ignored a request to shut down. */
-    private final Set<VmId> unableToShutDown = new HashSet<>();
-
-    /** How often a disk error has paused each guest. */
-    private final Map<VmId, Integer> diskPauses = new HashMap<>();
+    /** The guests that have ignored a request to shut down since their start. */
+    private final Set<VmId> deaf = new HashSet<>();
 
     private boolean monitored;
 
@@ -61,16 +57,15 @@ public final class SimGuests {
         monitored = true;
     }
 
-    void onUnableToShutDown(VmId vm) {
-        unableToShutDown.add(vm);
+    void onShutdownIgnored(VmId vm) {
+        deaf.add(vm);
     }
 
-    /** Tells later whether a stop of the VM that is given now, and is not forced, may rightly have been called off. */
-    BooleanSupplier mayHaveStayedUp(VmId vm) {
-        boolean isPaused = pool.hosts().stream()
-                .anyMatch(host -> paused.containsKey(host.hypervisor().instance(vm)));
-        int pauses = diskPauses.getOrDefault(vm, 0);
-        return () -> unableToShutDown.contains(vm) || isPaused || diskPauses.getOrDefault(vm, 0) > pauses;
+    /** Whether the guest cannot or will not shut down on this host, so that only a forced stop ends it. */
+    public boolean staysUp(VmId vm, SimHost host) {
+        return deaf.contains(vm)
+                || host.hypervisor().isPaused(vm)
+                || paused.containsKey(host.hypervisor().instance(vm));
     }
 
     Monitoring monitoring(SimHost host) {
@@ -122,6 +117,7 @@ public final class SimGuests {
 
     void started(VmInstance instance) {
         hung.remove(instance.vm());
+        deaf.remove(instance.vm());
         checkDisk(instance);
         if (has(Kind.PANIC_VM, instance.vm(), instance.host())) {
             crashed.add(instance);
@@ -140,7 +136,6 @@ public final class SimGuests {
     void checkDisk(VmInstance instance) {
         if (has(Kind.LOSE_VM_DISK, instance.vm(), instance.host())
                 && paused.putIfAbsent(instance, pool.queue().now()) == null) {
-            diskPauses.merge(instance.vm(), 1, Integer::sum);
             log(instance, "is paused by a disk error");
         }
     }
