@@ -290,8 +290,8 @@ final class DownReasons {
                 new Reason(
                         Code.VM_DISK_FULL,
                         host,
-                        "it is paused because its storage is full",
-                        "Free some space. It then resumes by itself.");
+                        "its storage is full",
+                        "Free some space. A paused VM then resumes by itself. Restart a guest that has stopped writing.");
             case HUNG ->
                 new Reason(
                         Code.VM_HUNG,
@@ -306,9 +306,9 @@ final class DownReasons {
         return new Reason(
                 Code.VM_DISK_LOST,
                 host,
-                name + " cannot reach its disk"
-                        + (isStuck ? ", and no other host has both the disk and room for it" : ""),
-                "Check the storage and the path to it from " + name + ". The VM resumes when its disk is back.");
+                "its disk fails on " + name + (isStuck ? ", and no other host has both the disk and room for it" : ""),
+                "Check the storage and the path to it from " + name
+                        + ". If the guest does not recover, the pool restarts a protected VM where its disk works.");
     }
 
     /** Returns the absent host whose last manifest still expects the VM, although its source has been given it back. */
