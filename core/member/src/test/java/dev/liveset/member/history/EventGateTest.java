@@ -1,6 +1,7 @@
 package dev.liveset.member.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
@@ -15,6 +16,12 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.member.journal.JournalLog;
 import dev.liveset.member.view.PoolPicture;
 import dev.liveset.member.view.StoredEvent;
+import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.ManifestBuilder;
 import dev.liveset.recovery.table.Stored;
 import java.util.List;
 import java.util.UUID;
@@ -26,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EventGateTest {
     private static final int SELF = 0;
     private static final int OTHER = 1;
+    private static final VmId VM = new VmId(0, 1);
+    private static final Permit ON_THIRD_HOST = new Permit(64, 1, 2, 5);
 
     private static final PoolConfig POOL = new PoolConfig(
             "Test",
@@ -44,25 +53,41 @@ class EventGateTest {
     private long table = 1;
     private long copiedStamp;
     private long position;
+    private List<VmRecord> vms = List.of();
+    private List<Manifest> manifests = List.of();
 
     private void ofVm(int author, JournalEvent.Type type, long ofTable) {
-        log.record(
-                author,
-                JournalEntry.of(type, now, "").about(new VmId(0, 1), "vm").with(Field.TABLE, ofTable),
-                now);
+        log.record(author, JournalEntry.of(type, now, "").about(VM, "vm").with(Field.TABLE, ofTable), now);
     }
 
     private void ofThirdHost(JournalEvent.Type type) {
         log.record(OTHER, JournalEntry.of(type, now, "").about(POOL.host(2)), now);
     }
 
+    private void ofVmOnThirdHost(JournalEvent.Type type) {
+        vms = List.of(VmRecord.agile(VM, "vm", 64, VmRecord.Protection.RESTART)
+                .withDesired(true)
+                .withAssignment(ON_THIRD_HOST));
+        log.record(OTHER, JournalEntry.of(type, now, "").about(VM, "vm").about(POOL.host(2)), now);
+    }
+
+    private void thirdHostClaims(Claim... claims) {
+        manifests = IntStream.range(0, 3)
+                .mapToObj(host -> ManifestBuilder.ofHost(host)
+                        .incarnation(ON_THIRD_HOST.incarnation())
+                        .armed(true)
+                        .claims(host == 2 ? List.of(claims) : List.of())
+                        .build())
+                .toList();
+    }
+
     private List<JournalEvent.Type> read() {
         PoolPicture picture = new PoolPicture(
                 POOL,
                 PoolStatusBuilder.ofLiveset(liveset)
-                        .table(Stored.table(64, table, true, 0, List.of(), List.of()))
+                        .table(Stored.table(64, table, true, 0, List.of(), vms))
                         .build(),
-                List.of());
+                manifests);
         gate.advance(log, picture, copiedStamp, nanos);
         List<JournalEvent> passed = StoredEvent.of(gate.passed(log.after(position, now), position));
         passed.forEach(event -> position = event.position());
@@ -105,6 +130,29 @@ class EventGateTest {
         assertEquals(List.of(), read());
         liveset = 0b011;
         assertEquals(List.of(JournalEvent.Type.HOST_FAILED), read());
+    }
+
+    @Test
+    void shouldHoldACrashUntilTheManifestsNoLongerShowTheVmRunning() {
+        ofVmOnThirdHost(JournalEvent.Type.VM_DOWN);
+        assertEquals(List.of(), read());
+        assertTrue(gate.needsManifests());
+
+        thirdHostClaims(new Claim(VM, ON_THIRD_HOST, ClaimState.RUNNING));
+        assertEquals(List.of(), read());
+
+        thirdHostClaims();
+        assertEquals(List.of(JournalEvent.Type.VM_DOWN), read());
+    }
+
+    @Test
+    void shouldHoldAMigrationUntilTheManifestOfItsDestinationShowsTheVmRunning() {
+        ofVmOnThirdHost(JournalEvent.Type.VM_MIGRATED);
+        thirdHostClaims();
+        assertEquals(List.of(), read());
+
+        thirdHostClaims(new Claim(VM, ON_THIRD_HOST, ClaimState.RUNNING));
+        assertEquals(List.of(JournalEvent.Type.VM_MIGRATED), read());
     }
 
     @ParameterizedTest

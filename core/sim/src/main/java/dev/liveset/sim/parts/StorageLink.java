@@ -2,6 +2,7 @@ package dev.liveset.sim.parts;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
@@ -36,6 +37,17 @@ public final class StorageLink {
     private final TreeSet<Long> ends = new TreeSet<>();
     /** The blocks that are unreadable through this link, with one entry per active fault. */
     private final List<Long> blind = new ArrayList<>();
+
+    private OptionalLong lastManifestFailureNanos = OptionalLong.empty();
+
+    public void onManifestFailed(long nowNanos) {
+        lastManifestFailureNanos = OptionalLong.of(nowNanos);
+    }
+
+    /** Returns when the last failed write of the host's manifest has returned. */
+    public OptionalLong lastManifestFailureNanos() {
+        return lastManifestFailureNanos;
+    }
 
     /** Makes the host's disks take one call at a time, as an embedder's do unless they opt in to more. */
     public void beSerial() {

@@ -1,5 +1,6 @@
 package dev.liveset.sim.years;
 
+import dev.liveset.answers.Refusal;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Patcher;
 import dev.liveset.member.Problem;
@@ -8,6 +9,7 @@ import dev.liveset.member.RollingUpdate;
 import dev.liveset.member.UpdateProgress;
 import dev.liveset.member.UpdateResult;
 import dev.liveset.sim.KitPatcher;
+import dev.liveset.sim.ManifestWrites;
 import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Finding.Kind;
@@ -25,6 +27,9 @@ import java.util.function.Consumer;
 record HostWork(TestPool kit, Site site, Judge judge, Operator operator) {
     /** A night in a larger pool ends after this many hosts, because it is slow to simulate. */
     private static final int MOST_IN_TURN = 3;
+
+    /** Rule E7's ten minutes. The host needs two reads before it begins to count, and a write to say that they are over. */
+    private static final Duration LATE_WRITE = Duration.ofMinutes(10).plusSeconds(20);
 
     private List<TestHost> someHosts() {
         List<TestHost> hosts = new ArrayList<>(site.presentHosts());
@@ -144,9 +149,7 @@ record HostWork(TestPool kit, Site site, Judge judge, Operator operator) {
             if (!canSpare(host)) {
                 continue;
             }
-            operator.within(60, () -> risksOf(host).isEmpty());
-            List<RestartRisk> risks = risksOf(host);
-            judge.require(risks.isEmpty(), Kind.NEEDLESS_REFUSAL, "upgrade", risks);
+            awaitNoRisk(host);
             boolean suspends = operator.oneIn(4);
             site.set(host, suspends ? Absence.SUSPENSION : Absence.HAND_OVER);
             operator.must(
@@ -156,6 +159,24 @@ record HostWork(TestPool kit, Site site, Judge judge, Operator operator) {
             operator.powerOn(host);
             operator.awaitOnline(host);
         }
+    }
+
+    /** A risk may last a minute. Only that of rule E7 lasts longer: ten minutes from a write that has really failed. */
+    void awaitNoRisk(TestHost host) {
+        operator.within(60, () -> risksOf(host).isEmpty());
+        RestartRisk lateWrite =
+                new RestartRisk(Refusal.WRITE_MAY_LAND.of(host.name()).sentence(), false);
+        while (risksOf(host).equals(List.of(lateWrite)) && mayWriteStillLand(host)) {
+            operator.pass(1);
+        }
+        List<RestartRisk> risks = risksOf(host);
+        judge.require(risks.isEmpty(), Kind.NEEDLESS_REFUSAL, "upgrade", risks);
+    }
+
+    private static boolean mayWriteStillLand(TestHost host) {
+        return ManifestWrites.sinceLastFailure(host)
+                .filter(age -> age.compareTo(LATE_WRITE) <= 0)
+                .isPresent();
     }
 
     private List<RestartRisk> risksOf(TestHost host) {

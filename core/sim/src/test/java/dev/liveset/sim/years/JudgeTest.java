@@ -1,11 +1,16 @@
 package dev.liveset.sim.years;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.member.Problem;
+import dev.liveset.sim.ManifestWrites;
+import dev.liveset.sim.TestHost;
 import dev.liveset.sim.TestPool;
 import dev.liveset.sim.years.Moment.Absence;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -87,6 +92,39 @@ class JudgeTest {
         site.set(kit.host("h1"), Absence.SHUTDOWN);
         kit.play("lose-host h1");
         assertFinds("false problem HOST_FAILED", "needless page HOST_FAILED", "false reason HOST_REMOVED");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAcceptARestartRiskForTenMinutesAfterAFailedWriteOfAManifest() {
+        TestHost host = failAWriteOfAManifest();
+        Instant failure = kit.now();
+
+        new HostWork(kit, site, judge, operator).awaitNoRisk(host);
+
+        assertEquals(9, Duration.between(failure, kit.now()).toMinutes());
+        assertFalse(causes().contains("needless refusal upgrade"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindARestartRiskThatOutlastsItsFailedWrite() {
+        TestHost host = failAWriteOfAManifest();
+        ManifestWrites.backdateLastFailure(host, Duration.ofMinutes(1));
+
+        new HostWork(kit, site, judge, operator).awaitNoRisk(host);
+
+        assertFinds("needless refusal upgrade");
+    }
+
+    /** The host must write its manifest when its guest crashes. */
+    private TestHost failAWriteOfAManifest() {
+        start();
+        TestHost host = kit.hostOf(DB.id()).orElseThrow();
+        kit.play("fail-regions 111 for 5");
+        host.crashVm(DB.id());
+        operator.pass(30);
+        return host;
     }
 
     @Test
