@@ -1,2 +1,2 @@
-/** The sentences of a command's result that carry a meaning for programs, because a result has room only for text. */
+/** The refusals and advice in a command's result that programs can recognize, with their reasons and fixed words. */
 package dev.liveset.answers;

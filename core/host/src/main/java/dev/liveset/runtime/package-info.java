@@ -7,6 +7,6 @@
  * storage and the network; {@code liveset-linux} adds block devices, watchdogs and libvirt.
  *
  * <p>The overview page lists the other types that an application needs, and
- * <a href="{@docRoot}/manual/EMBEDDING.html">EMBEDDING</a> has a complete example.
+ * <a href="{@docRoot}/manual/MEMBER.html">MEMBER</a> has a complete example.
  */
 package dev.liveset.runtime;

@@ -88,7 +88,8 @@ class DocumentedCodeTest {
         try (Stream<Path> manual = Files.walk(Path.of("..", "core", "docs"))) {
             return manual.sorted()
                     .filter(page -> page.toString().endsWith(".md"))
-                    .filter(page -> !page.endsWith("EMBEDDING.md") && !page.endsWith("EXTENDING.md"))
+                    .filter(page -> !EmbeddingGuideTest.PAGES.contains(
+                            page.getFileName().toString().replace(".md", "")))
                     .filter(page -> BLOCK.matcher(read(page)).find())
                     .toList();
         }
@@ -186,26 +187,11 @@ class DocumentedCodeTest {
     }
 
     @Test
-    @Tag("slow")
-    void shouldRunTheTestInTheReadme() throws Exception {
-        String block = BLOCK.matcher(read(Path.of("..", "README.md")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
-        String test = compile(block.replaceAll("import .*", "")).get(0);
-        try (URLClassLoader loader = new URLClassLoader(
-                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
-            assertPasses(loader.loadClass(test));
-        }
-    }
-
-    @Test
     void shouldShowAWholeProgramInTheReadme() {
         String example = BLOCK.matcher(read(Path.of("..", "README.md")))
                 .results()
-                .toList()
-                .get(1)
+                .findFirst()
+                .orElseThrow()
                 .group(1);
         String program = read(Path.of("consumer/src/main/java/org/example/stack/HaHost.java"));
         assertTrue(example.lines().count() <= 45, example);

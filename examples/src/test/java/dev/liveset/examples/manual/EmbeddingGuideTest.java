@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.daemon.support.OwnProcess;
+import dev.liveset.member.Member;
+import dev.liveset.recovery.Hypervisor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -15,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,10 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles and runs every code block of the embedding guide. A block that begins with imports is a source file, and is
- * compiled as it stands. The other blocks are the statements of one program, in the order of the two pages.
+ * compiled as it stands. The other blocks are the statements of one program, in the order in which a reader
+ * meets them.
  */
 class EmbeddingGuideTest {
     private static final Path GUIDE = Path.of("..", "core", "docs", "embed");
+    static final List<String> PAGES = List.of("EMBEDDING", "CLIENT", "MEMBER", "EXTENDING");
+
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|record) (\\w+)");
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
     private static final Pattern OUR_TYPE = Pattern.compile("\\b[A-Z]\\w+\\b");
@@ -49,10 +56,20 @@ class EmbeddingGuideTest {
     private static final List<String> FILES = new ArrayList<>();
     private static URLClassLoader loader;
 
+    private static String read(String page) throws IOException {
+        return Files.readString(GUIDE.resolve(page + ".md"));
+    }
+
+    /** The calls that both ways share need a pool, so they come between the start of the member and its end. */
+    private static String guide() throws IOException {
+        String[] member = read("MEMBER").split("## Go into production", 2);
+        return member[0] + "```java\nPool pool = member;\n```\n" + read("EMBEDDING") + read("CLIENT") + member[1]
+                + read("EXTENDING");
+    }
+
     private static List<String> blocks(String language) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
-                .matcher(Files.readString(GUIDE.resolve("EMBEDDING.md"))
-                        + Files.readString(GUIDE.resolve("EXTENDING.md")))
+                .matcher(guide())
                 .results()
                 .map(block -> block.group(1))
                 .toList();
@@ -130,9 +147,75 @@ class EmbeddingGuideTest {
     }
 
     @Test
+    @Tag("slow")
+    @Timeout(120)
+    void shouldRunTheFirstProgramOfTheMember() throws Exception {
+        assertTrue(read("MEMBER").split("```", 3)[1].contains("class FirstHost"));
+
+        Process host = launch("FirstHost", freeAddress());
+
+        String output = new String(host.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, host.waitFor(), output);
+        assertTrue(output.contains("[db1 RUNNING on 127.0.0.1"), output);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(120)
+    void shouldProtectAndListAVmWithTheFirstProgramsOfTheClient() throws Exception {
+        assertTrue(read("CLIENT").split("```", 3)[1].contains("class ListVms"));
+        Path protect = directory.resolve("Protect.java");
+        Path state = directory.resolve("daemon");
+        Files.writeString(protect, Files.readString(protect).replace("/var/lib/liveset", state.toString()));
+        String address = freeAddress();
+        UUID vm = UUID.randomUUID();
+        try (Member member = Member.builder()
+                .statefile(directory.resolve("daemon-statefile").toString())
+                .createIfMissing("office", List.of(address))
+                .self(address)
+                .directory(state)
+                .shadow()
+                .controlSocket()
+                .vms((Hypervisor) loader.loadClass("FirstHost").getConstructor().newInstance(), 4096)
+                .join()
+                .get()) {
+            Process client = launch("Protect", vm.toString(), "db1");
+            try {
+                assertTrue(client.inputReader().lines().anyMatch(line -> line.startsWith("VM_STARTED ")));
+                Process list = launch("ListVms", state.toString());
+                assertTrue(list.inputReader().lines().anyMatch(line -> line.startsWith("db1 RUNNING on ")));
+                client.getOutputStream().close();
+                assertEquals(List.of(0, 0), List.of(client.waitFor(), list.waitFor()));
+            } finally {
+                client.destroyForcibly();
+                member.operations().stop(vm).done().get();
+            }
+        }
+    }
+
+    private static String freeAddress() throws IOException {
+        try (DatagramSocket free = new DatagramSocket()) {
+            return "127.0.0.1:" + free.getLocalPort();
+        }
+    }
+
+    /** Runs a program from its source file, as the pages do. */
+    private static Process launch(String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                OwnProcess.java(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + directory,
+                "-cp",
+                System.getProperty("java.class.path"),
+                directory.resolve(program + ".java").toString()));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).redirectErrorStream(true).start();
+    }
+
+    @Test
     void shouldReachATestedFailoverInFortyLinesAndTenTypes() throws IOException {
-        String code = FILES.get(0) + FILES.get(1);
-        assertEquals("FailoverTest", typeName(FILES.get(1)));
+        String code = FILES.get(1) + FILES.get(2);
+        assertEquals("FailoverTest", typeName(FILES.get(2)));
         assertTrue(code.lines().count() <= 40, code);
         Set<String> types = OUR_TYPE.matcher(code)
                 .results()

@@ -231,14 +231,14 @@ class PoolUpdateIT {
     }
 
     @Test
-    void shouldReallyPatchWithTheCommandOfTheReadme() throws Exception {
+    void shouldReallyPatchWithTheCommandOfTheGuide() throws Exception {
         assumeTrue(
                 shell.type("command -v apt-get && ls /usr/share/debconf/confmodule")
                                 .code()
                         == 0,
                 "needs Debian");
-        String command = Files.readString(Path.of("..", "README.md"))
-                .split("    liveset pool update ", 2)[1]
+        String command = Files.readString(Path.of("../core/docs/operate/OPERATING.md"))
+                .split("# Patch all hosts\n\n    liveset pool update ", 2)[1]
                 .split("\n\n", 2)[0];
         assertHas(
                 shell.type("liveset pool update --help").text().replaceAll("\\s", ""),

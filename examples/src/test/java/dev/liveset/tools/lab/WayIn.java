@@ -165,7 +165,8 @@ abstract class WayIn {
 
         @Override
         void start() throws Exception {
-            String guide = Files.readString(Path.of("../core/docs/embed/EMBEDDING.md"));
+            String page = Files.readString(Path.of("../core/docs/embed/MEMBER.md"));
+            String guide = page.substring(page.indexOf("## Implement the hypervisor port"));
             String snippet = find(guide, "## Go into production.*?```java\n(.*?)```");
             startProgram(
                     "Production",
