@@ -86,6 +86,7 @@ install_for() {
         storage | drivers)
             install_for processes
             install_optional ceph-osd ceph-mon ceph-osd ceph-common qemu-block-extra
+            [[ $1 != drivers ]] || { update_package_lists && timeout 600 .ci/nfs-kernels; } || echo "a kernel for NFS is missing"
             ;;
         machines) timeout --kill-after=10 240 .ci/guest ;;
         xen) update_package_lists && timeout 900 .ci/xen ;;

@@ -253,17 +253,18 @@ class ArchitectureTest {
                             "runtime.support",
                             "member",
                             "member.support",
+                            "io.nfs",
                             "io.storage")),
             Map.entry("micrometer", and(A_HOST, "member", "member.support")),
             Map.entry("io.fstab", Set.of("", "runtime.files")),
-            Map.entry("io.nfs", Set.of("", "runtime.files", "runtime.support")),
+            Map.entry("io.nfs", Set.of("", "recovery", "runtime.files", "runtime.support")),
             Map.entry("io.storage", Set.of("io.fstab", "io.nfs", "", "statefile", "codec", "runtime.files", "member")),
             Map.entry("io.libvirt.binding", LIBVIRT_BASE),
             Map.entry("io.libvirt.files", and(LIBVIRT_BASE, "io.libvirt.binding")),
             Map.entry("io.libvirt.home", and(LIBVIRT_BASE, "io.libvirt.binding", "io.libvirt.files")),
             Map.entry(
                     "io.libvirt.checks",
-                    and(LIBVIRT_BASE, "io.libvirt.binding", "io.libvirt.files", "io.libvirt.home")),
+                    and(LIBVIRT_BASE, "runtime.net", "io.libvirt.binding", "io.libvirt.files", "io.libvirt.home")),
             Map.entry(
                     "io.libvirt",
                     and(

@@ -266,7 +266,7 @@ final class Assembly {
                 spec.clock(),
                 pool.paceNanos(Timings::tickNanos));
         witness = witness();
-        if (isStrict && !spec.livesetOnly()) {
+        if (isStrict) {
             attachHypervisor(requests, eventLog);
         }
         log.info(startOrResume.sentence());
@@ -386,25 +386,21 @@ final class Assembly {
                 || fates.of(spec.pool().host(host).id().uuid()).isFenced();
         Optional<String> own = Optional.of(FateAnswers.name(spec.self().uuid(), start.incarnation()))
                 .filter(any -> StartOrResume.endsOnlyWithMachine(spec));
-        spec.hypervisor()
-                .attach(new HypervisorLink(
-                        self,
-                        this::status,
-                        futures::hasLeft,
-                        isFenced,
-                        own,
-                        fates::resets,
-                        commands,
-                        spec.clock(),
-                        news -> {
-                            PoolEvent warning = new PoolEvent.Warning(news);
-                            if (futures.over()) {
-                                return false;
-                            }
-                            eventLog.tell(warning);
-                            listener.tell(warning);
-                            return true;
-                        }));
+        HypervisorLink link = new HypervisorLink(
+                self, this::status, futures::hasLeft, isFenced, own, fates::resets, commands, spec.clock(), news -> {
+                    PoolEvent warning = new PoolEvent.Warning(news);
+                    if (futures.over()) {
+                        return false;
+                    }
+                    eventLog.tell(warning);
+                    listener.tell(warning);
+                    return true;
+                });
+        spec.onPoolLink().accept(link);
+        if (spec.livesetOnly()) {
+            return;
+        }
+        spec.hypervisor().attach(link);
         if (VmSurvey.isOfferedBy(spec.hypervisor())) {
             VmSurvey survey =
                     new VmSurvey(spec.hypervisor(), commands, spec.clock(), name, text -> warn(eventLog, text));

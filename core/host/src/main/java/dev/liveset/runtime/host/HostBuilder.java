@@ -16,6 +16,7 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
+import dev.liveset.recovery.table.PoolLink;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
@@ -87,6 +88,7 @@ public final class HostBuilder extends LivesetHost.Builder {
     private UUID bootId;
     private LongSupplier clock = System::nanoTime;
     private Runnable onAgentThread = () -> {};
+    private Consumer<PoolLink> onPoolLink = link -> {};
     private long memoryMib;
     private int maxVms = 1000;
     private boolean acceptsUnarmed;
@@ -343,6 +345,12 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
+    /** Sets a receiver for what {@link Hypervisor#attach} gets, even on a host that has a scheduler. It must not block. */
+    public HostBuilder onPoolLink(Consumer<PoolLink> receiver) {
+        onPoolLink = Objects.requireNonNull(receiver, "receiver");
+        return this;
+    }
+
     /** Sets the number of VMs that the statefile was formatted for. The default is 1000. */
     public HostBuilder maxVms(int count) {
         maxVms = (int) atLeast(1, count, "the number of VMs");
@@ -499,6 +507,7 @@ public final class HostBuilder extends LivesetHost.Builder {
                 bootId,
                 clock,
                 onAgentThread,
+                onPoolLink,
                 memoryMib,
                 maxVms,
                 acceptsUnarmed,

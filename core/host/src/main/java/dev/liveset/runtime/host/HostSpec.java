@@ -12,6 +12,7 @@ import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.Hypervisor;
+import dev.liveset.recovery.table.PoolLink;
 import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.Monitoring;
 import dev.liveset.runtime.Scheduler;
@@ -66,6 +67,7 @@ record HostSpec(
         UUID bootId,
         LongSupplier clock,
         Runnable onAgentThread,
+        Consumer<PoolLink> onPoolLink,
         long memoryMib,
         int maxVms,
         boolean acceptsUnarmed,

@@ -1,9 +1,9 @@
 package dev.liveset.io.nfs;
 
+import dev.liveset.internal.IoReason;
 import dev.liveset.runtime.files.AtomicFiles;
-import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.files.PrivateFiles;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.files.SharedFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -11,18 +11,17 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
- * Publishes this host's {@link NfsClient} in a file that is named after its incarnation, and keeps that file locked. The
- * server drops that lock as soon as the machine mounts again after a boot. So while the lock of a reset incarnation
- * lasts, the server knows no newer boot under that name.
+ * Publishes one of this host's {@linkplain NfsClient NFS clients} in a file that is named after its incarnation, and keeps
+ * that file locked. The server drops that lock as soon as the machine mounts again after a boot. So while the lock of a
+ * reset incarnation lasts, the server knows no newer boot under that name.
  */
-public final class BootWitness implements AutoCloseable {
-    /** The lock is lost if the server was out of reach for a whole lease. */
-    private static final long RENEWAL_NANOS = TimeUnit.MINUTES.toNanos(5);
+final class BootWitness implements AutoCloseable {
+    /** The lock may be lost if the server was out of reach for a whole lease. */
+    static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
      * A process cannot exit while it has a lock on a share that hangs, and the next one could then not take the watchdog
@@ -30,97 +29,147 @@ public final class BootWitness implements AutoCloseable {
      */
     private static final String HOLD = "exec 3>>\"$0\" && flock -w 10 3 && read -r line";
 
-    private final Path root;
-    private final Path shared;
-    private final Supplier<Optional<String>> incarnation;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    /**
+     * Private, and set-group-ID. The child cannot decline a write delegation, which would keep a survivor from opening the
+     * file. But Linux's server gives none for a file with that bit.
+     */
+    private static final int MODE = 02600;
 
-    private Thread thread;
+    private static final int LONGEST_TEXT = 1_024;
+
+    private record Held(Path file, NfsClient client, Process holder) {}
+
+    private final Path root;
+    private final Path directory;
+    private final String ending;
+    private final Consumer<String> warnings;
+
     private Optional<String> published = Optional.empty();
-    private long publishedNanos;
-    private volatile Process holder;
+    private long checkedNanos;
+    private boolean hasWarned;
+    private volatile Held held;
+    private volatile boolean isClosed;
 
     /**
      * @param root the directory that holds {@code proc}, {@code sys} and {@code etc}
-     * @param shared the pool's directory; nothing happens unless it is on NFSv4
+     * @param directory is made if it is missing; nothing happens unless its parent is on NFS 4
+     * @param ending follows the incarnation in the file's name; empty, or a hyphen and more
      */
-    public BootWitness(Path root, Path shared, Supplier<Optional<String>> incarnation) {
+    BootWitness(Path root, Path directory, String ending, Consumer<String> warnings) {
         this.root = root;
-        this.shared = shared;
-        this.incarnation = incarnation;
+        this.directory = directory;
+        this.ending = ending;
+        this.warnings = warnings;
     }
 
-    static Path directory(Path shared) {
-        return shared.resolve(".clients");
+    static boolean isOf(String incarnation, Path file) {
+        String name = file.getFileName().toString();
+        return name.equals(incarnation) || name.startsWith(incarnation + "-");
     }
 
-    /** Starts a thread, because the share may hang. */
-    public synchronized void begin() {
-        if (thread == null) {
-            thread = DaemonThreads.start("nfs-witness", this::run);
+    static String text(SharedFile witness) throws IOException {
+        return StandardCharsets.ISO_8859_1.decode(witness.read(0, LONGEST_TEXT)).toString();
+    }
+
+    /** Returns the client that has been published. */
+    Optional<NfsClient> client() {
+        return Optional.ofNullable(held).map(Held::client);
+    }
+
+    /** Blocks while the share hangs. One thread at a time may call this. */
+    void update(Optional<String> incarnation, long nowNanos) {
+        boolean isSame = incarnation.equals(published);
+        if (isSame && nowNanos - checkedNanos < CHECK_NANOS) {
+            return;
         }
-    }
-
-    private void run() {
-        try {
-            while (!closed.await(1, TimeUnit.SECONDS)) {
-                update(System.nanoTime());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        unlock();
-    }
-
-    void update(long nowNanos) {
-        Optional<String> current = incarnation.get();
-        if (current.equals(published) && nowNanos - publishedNanos < RENEWAL_NANOS) {
+        published = incarnation;
+        checkedNanos = nowNanos;
+        if (isSame && isStillLocked()) {
             return;
         }
         unlock();
-        published = current;
-        publishedNanos = nowNanos;
+        Optional<NfsClient> client = incarnation.flatMap(any -> ownClient());
         try {
-            if (current.isPresent()) {
-                publish(current.get());
+            if (client.isPresent()) {
+                publish(incarnation.get(), client.get());
             }
-        } catch (IOException | DirectoryIteratorException e) {
-            // A failover then waits for the lease, and says so.
+            hasWarned = false;
+        } catch (IOException e) {
+            if (!hasWarned) {
+                warnings.accept("If this host fails, its VMs must wait until its NFS lease ends, because " + directory
+                        + " cannot be written: " + IoReason.of(e) + ".");
+            }
+            hasWarned = true;
         }
     }
 
-    private void publish(String name) throws IOException {
-        Optional<MountTable.Entry> mount = NfsClient.mountOf(root, shared.toRealPath());
-        if (mount.isEmpty()) {
-            return;
+    private boolean isStillLocked() {
+        Held now = held;
+        if (now == null) {
+            return false;
         }
-        byte[] text = NfsClient.of(root, mount.get()).text().getBytes(StandardCharsets.ISO_8859_1);
-        PrivateFiles.createDirectories(directory(shared));
-        Path file = directory(shared).resolve(name);
-        try (DirectoryStream<Path> former =
-                Files.newDirectoryStream(directory(shared), name.substring(0, name.indexOf('.')) + ".*")) {
-            for (Path stale : former) {
-                Files.deleteIfExists(stale);
-            }
+        try (SharedFile file = SharedFile.open(now.file)) {
+            return file.isLocked();
+        } catch (IOException e) {
+            return false;
         }
+    }
+
+    private Optional<NfsClient> ownClient() {
+        try {
+            return NfsClient.at(root, directory.getParent().toRealPath());
+        } catch (IOException e) {
+            return Optional.empty(); // It may be mounted by the next check.
+        }
+    }
+
+    private void publish(String incarnation, NfsClient client) throws IOException {
+        PrivateFiles.createDirectories(directory);
+        removeEarlierBoots(incarnation);
         // A new file, because the previous process's child may still hold the old one.
-        AtomicFiles.publish(file, text, "rw-------");
-        holder = new ProcessBuilder("/bin/sh", "-c", HOLD, file.toString())
+        Path file = directory.resolve(incarnation + ending);
+        byte[] text = client.text().getBytes(StandardCharsets.ISO_8859_1);
+        AtomicFiles.publish(
+                file, draft -> Files.setAttribute(SharedFile.write(draft, text), "unix:mode", MODE), draft -> {});
+        Process holder = new ProcessBuilder("/bin/sh", "-c", HOLD, file.toString())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-    }
-
-    private void unlock() {
-        Process child = holder;
-        if (child != null) {
-            child.destroy();
+        held = new Held(file, client, holder);
+        if (isClosed) {
+            unlock();
         }
     }
 
+    private void removeEarlierBoots(String incarnation) throws IOException {
+        try (DirectoryStream<Path> own = Files.newDirectoryStream(directory, hostOf(incarnation) + "*")) {
+            for (Path file : own) {
+                if (!isOf(incarnation, file)) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Returns how the names of all witnesses of this incarnation's host begin. */
+    static String hostOf(String incarnation) {
+        return incarnation.substring(0, incarnation.indexOf('.') + 1);
+    }
+
+    private void unlock() {
+        Held former = held;
+        held = null;
+        if (former != null) {
+            former.holder.destroy();
+        }
+    }
+
+    /** Does not block, and may be called on any thread. */
     @Override
     public void close() {
-        closed.countDown();
+        isClosed = true;
         unlock();
     }
 }

@@ -2,17 +2,16 @@ package dev.liveset.io.nfs;
 
 import dev.liveset.internal.IoReason;
 import dev.liveset.runtime.files.MountTable;
+import dev.liveset.runtime.files.SharedFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,19 +22,23 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tells the NFS server of the pool's directory that a dead host has restarted, so that it releases that host's locks.
- * This must never hit a running machine, whose guests would lose theirs. So the pool must have proven the reset, and the
- * lock of the {@link BootWitness} must show, right before the deciding call, that the machine has not mounted again.
+ * Tells the NFS server of one directory of witnesses that a dead host has restarted, so that it releases that host's locks
+ * and delegations. This must never hit a running machine, whose guests would lose their locks. So the pool must have
+ * proven the reset, and the lock of the {@link BootWitness} must show, right before the deciding call, that the machine
+ * has not mounted again (RECOVERY, "A dead host's NFS locks").
  */
-public final class DeadHostLocks {
-    /** From the look at the witness until the server's answer. A machine needs longer to mount and start a guest. */
+final class DeadHostLocks {
+    /**
+     * From the look at the witness until the server's answer. A machine needs longer to mount and start a guest. On a
+     * Linux server nothing else protects it, so this must never grow.
+     */
     private static final int DEADLINE_MILLIS = 1_000;
 
-    private static final int ATTEMPTS = 3;
-    private static final int LONGEST_TEXT = 1_024;
+    /** An attempt also fails if another survivor's calls cross it, or the server is slow for a moment. */
+    static final int ATTEMPTS = 10;
 
     private final Path root;
-    private final Path shared;
+    private final Path directory;
     private final Supplier<List<String>> resetIncarnations;
     private final Consumer<String> warnings;
     private final LongSupplier clock;
@@ -43,92 +46,99 @@ public final class DeadHostLocks {
 
     /**
      * @param root the directory that holds {@code proc}, {@code sys} and {@code etc}
-     * @param shared the pool's directory; nothing happens unless it is on NFSv4
+     * @param directory need not exist; nothing happens unless its parent is on NFS 4
      */
-    public DeadHostLocks(Path root, Path shared, Supplier<List<String>> resetIncarnations, Consumer<String> warnings) {
-        this(root, shared, resetIncarnations, warnings, System::nanoTime);
-    }
-
     DeadHostLocks(
             Path root,
-            Path shared,
+            Path directory,
             Supplier<List<String>> resetIncarnations,
             Consumer<String> warnings,
             LongSupplier clock) {
         this.clock = clock;
         this.root = root;
-        this.shared = shared;
+        this.directory = directory;
         this.resetIncarnations = resetIncarnations;
         this.warnings = warnings;
     }
 
-    /**
-     * Releases the locks if one of them would refuse a start, which saves that attempt.
-     *
-     * @param images files that only the VM that is about to start may use
-     */
-    public void releaseIfLocked(List<Path> images) throws IOException {
-        for (Path image : pending().isEmpty() ? List.<Path>of() : images) {
-            if (NfsClient.mountOf(root, image.toRealPath()).isPresent() && isInUse(image)) {
-                release();
-                return;
-            }
-        }
+    /** Returns whether {@link #release} has work to do for one of these incarnations. It does not block. */
+    boolean isDue(List<String> dead) {
+        return dead.stream().anyMatch(this::isPending);
     }
 
-    /** QEMU takes only shared locks. */
-    private static boolean isInUse(Path image) throws IOException {
-        try (FileChannel file = FileChannel.open(image, StandardOpenOption.WRITE);
-                FileLock lock = file.tryLock()) {
-            return lock == null;
-        }
+    private boolean isPending(String incarnation) {
+        return attempts.getOrDefault(incarnation, 0) < ATTEMPTS;
     }
 
-    private List<String> pending() {
+    /** Makes one attempt for each dead host, and returns false if one has failed. It blocks while the share hangs. */
+    boolean release() {
         List<String> dead = resetIncarnations.get();
         attempts.keySet().retainAll(dead);
-        return dead.stream()
-                .filter(incarnation -> attempts.getOrDefault(incarnation, 0) < ATTEMPTS)
-                .toList();
-    }
-
-    /** Call this when a lock has refused a start. It blocks while the share hangs. */
-    public synchronized void release() throws IOException {
-        Optional<MountTable.Entry> mount = NfsClient.mountOf(root, shared.toRealPath());
-        for (String incarnation : mount.isPresent() ? pending() : List.<String>of()) {
+        boolean hasSucceeded = true;
+        for (String incarnation : dead.stream().filter(this::isPending).toList()) {
             try {
-                report(NfsClient.of(root, mount.get()), incarnation);
+                reportAll(incarnation);
                 attempts.put(incarnation, ATTEMPTS);
+            } catch (OverlappingFileLockException e) {
+                hasSucceeded = false; // Another thread has reached the same witness by another path.
             } catch (IOException e) {
+                hasSucceeded = false;
                 if (attempts.merge(incarnation, 1, Integer::sum) == ATTEMPTS) {
-                    String reason = e instanceof NoSuchFileException
-                            ? "that host has published no NFS client name"
-                            : IoReason.of(e);
-                    warnings.accept(
-                            "The locks of a failed host last until its NFS lease ends, and could not be released"
-                                    + " sooner: " + reason + ".");
+                    warnings.accept("The locks of a failed host last until its NFS lease ends, and could not be"
+                            + " released sooner: " + IoReason.of(e) + ".");
                 }
             }
         }
+        return hasSucceeded;
+    }
+
+    private void reportAll(String incarnation) throws IOException {
+        // A share that this host may not read has no witnesses of the pool.
+        if (!Files.isReadable(directory.getParent())) {
+            return;
+        }
+        Optional<MountTable.Entry> mount =
+                NfsClient.mountOf(root, directory.getParent().toRealPath());
+        if (mount.isEmpty()) {
+            return;
+        }
+        List<Path> witnesses = witnesses();
+        for (Path file : witnesses) {
+            if (BootWitness.isOf(incarnation, file)) {
+                report(mount.get(), incarnation, file, witnesses);
+            }
+        }
+    }
+
+    private List<Path> witnesses() throws IOException {
+        FileChannel.open(directory.getParent()).close(); // NFS then forgets that the directory was missing.
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            files.forEach(found::add);
+        } catch (NoSuchFileException e) {
+            // No host has had a lock on this share.
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return found;
     }
 
     /** Returns normally once the witness has no lock: the server has released it, or the daemon had ended first. */
-    private void report(NfsClient own, String incarnation) throws IOException {
-        Path file = BootWitness.directory(shared).resolve(incarnation);
-        try (FileChannel witness = FileChannel.open(file)) {
-            if (!isLocked(witness)) {
+    private void report(MountTable.Entry mount, String incarnation, Path file, List<Path> witnesses)
+            throws IOException {
+        try (SharedFile witness = SharedFile.open(file)) {
+            if (!witness.isLocked()) {
                 return;
             }
-            NfsClient dead = own.peer(text(witness))
+            NfsClient dead = NfsClient.of(root, mount)
+                    .peer(BootWitness.text(witness))
                     .orElseThrow(() -> new IOException(
                             "that host has the same name as this one, or has mounted another address of the server"));
-            requireUnique(dead, file);
+            requireUnique(dead, incarnation, witnesses);
             try (NfsConnection server = new NfsConnection(dead)) {
-                // A boot before this call has freed the witness. A later one voids the id, so that the server refuses
-                // it.
                 byte[] id = server.introduce(DEADLINE_MILLIS);
                 long askedNanos = clock.getAsLong();
-                if (!isLocked(witness)) {
+                if (!witness.isLocked()) {
                     return;
                 }
                 boolean isDead = resetIncarnations.get().contains(incarnation);
@@ -138,40 +148,28 @@ public final class DeadHostLocks {
                 }
                 var unused = server.confirm(id, (int) leftMillis);
             }
-            if (isLocked(witness)) {
+            if (witness.isLocked()) {
                 throw new IOException("the server does not know the client name '" + dead.name() + "'");
             }
         }
     }
 
     /** Throws if another host's witness is locked under the same name. A removed host's is not locked. */
-    private static void requireUnique(NfsClient dead, Path itsWitness) throws IOException {
-        try (DirectoryStream<Path> others =
-                Files.newDirectoryStream(itsWitness.getParent(), file -> !file.equals(itsWitness))) {
-            for (Path file : others) {
-                try (FileChannel other = FileChannel.open(file)) {
-                    if (text(other).endsWith(" " + dead.name()) && isLocked(other)) {
-                        throw new IOException("two hosts have the client name '" + dead.name() + "'");
-                    }
-                } catch (NoSuchFileException e) {
-                    // Its host is just replacing it.
-                }
+    private static void requireUnique(NfsClient dead, String incarnation, List<Path> witnesses) throws IOException {
+        for (Path file : witnesses) {
+            String name = file.getFileName().toString();
+            boolean isDraftOrDeleted = name.startsWith(".");
+            if (isDraftOrDeleted || name.startsWith(BootWitness.hostOf(incarnation))) {
+                continue;
             }
-        } catch (DirectoryIteratorException e) {
-            throw e.getCause();
-        }
-    }
-
-    private static String text(FileChannel witness) throws IOException {
-        ByteBuffer text = ByteBuffer.allocate(LONGEST_TEXT);
-        witness.read(text);
-        return StandardCharsets.ISO_8859_1.decode(text.flip()).toString();
-    }
-
-    /** A shared lock, so that two survivors do not take each other for the dead host. */
-    private static boolean isLocked(FileChannel witness) throws IOException {
-        try (FileLock lock = witness.tryLock(0, Long.MAX_VALUE, true)) {
-            return lock == null;
+            try (SharedFile other = SharedFile.open(file)) {
+                // The name comes first, because a test of its lock would cost a host that is away all its locks.
+                if (BootWitness.text(other).endsWith(" " + dead.name()) && other.isLocked()) {
+                    throw new IOException("two hosts have the client name '" + dead.name() + "'");
+                }
+            } catch (NoSuchFileException e) {
+                // Its host has booted again.
+            }
         }
     }
 }

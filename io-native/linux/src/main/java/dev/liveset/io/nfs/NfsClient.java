@@ -4,8 +4,10 @@ import dev.liveset.runtime.files.MountTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -14,14 +16,36 @@ import java.util.stream.Stream;
  * @param name the client's owner id, by which the server recognizes the machine after a reboot
  * @param server the server's numeric address
  */
-public record NfsClient(String name, String server, int port) {
+record NfsClient(String name, String server, int port) {
     private static final int USUAL_PORT = 2049;
+
+    /** The kernel cuts a longer identifier short. */
+    private static final int LONGEST_UNIQUIFIER = 63;
+
+    private static final String NAME_PREFIX = "Linux NFSv4.";
+
+    /** Returns the mounts whose locks have a lease, oldest first. */
+    static List<MountTable.Entry> mounts(Path root) {
+        return allMounts(root).stream().filter(MountTable.Entry::isNfs4).toList();
+    }
+
+    private static List<MountTable.Entry> allMounts(Path root) {
+        return MountTable.read(root.resolve("proc/self/mountinfo"));
+    }
 
     /** Returns the mount of a path without links, if its locks have a lease. */
     static Optional<MountTable.Entry> mountOf(Path root, Path realPath) {
-        return MountTable.containing(realPath, MountTable.read(root.resolve("proc/self/mountinfo")))
-                .filter(mount ->
-                        mount.type().startsWith("nfs") && mount.option("vers").startsWith("4"));
+        return MountTable.containing(realPath, allMounts(root)).filter(MountTable.Entry::isNfs4);
+    }
+
+    /** Returns the client behind a path without links, if a survivor could report it. */
+    static Optional<NfsClient> at(Path root, Path realPath) {
+        Optional<MountTable.Entry> mount = mountOf(root, realPath);
+        try {
+            return mount.isPresent() ? Optional.of(of(root, mount.get())) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty(); // ReportObstacles explains that to the operator.
+        }
     }
 
     /**
@@ -30,7 +54,7 @@ public record NfsClient(String name, String server, int port) {
      * @param root the directory that holds {@code proc}, {@code sys} and {@code etc}
      * @throws IOException if no other host may use the name; the message is a clause that says why
      */
-    public static NfsClient of(Path root, MountTable.Entry mount) throws IOException {
+    static NfsClient of(Path root, MountTable.Entry mount) throws IOException {
         String version = mount.option("vers");
         if (!version.matches("4\\.[1-9]")) {
             throw new IOException(mount.point() + " uses an NFS version before 4.1");
@@ -45,7 +69,7 @@ public record NfsClient(String name, String server, int port) {
                         "sys/fs/nfs/net/nfs_client/identifier", "sys/module/nfs/parameters/nfs4_unique_id")
                 .map(file -> firstLine(root.resolve(file)))
                 .filter(text -> !text.isEmpty() && !text.equals("(null)"))
-                .map(text -> text + "/")
+                .map(text -> text.substring(0, Math.min(text.length(), LONGEST_UNIQUIFIER)) + "/")
                 .findFirst()
                 .orElse("");
         String port = mount.option("port");
@@ -85,11 +109,22 @@ public record NfsClient(String name, String server, int port) {
         return server + " " + port + " " + name;
     }
 
-    /** Returns the client of that line if it has the same server as this one, and another name. */
+    /** Returns the client of that line if it has the same server as this one, and is of another machine. */
     Optional<NfsClient> peer(String text) {
         String prefix = server + " " + port + " ";
-        return text.startsWith(prefix + "Linux NFSv4.") && !text.equals(text())
-                ? Optional.of(new NfsClient(text.substring(prefix.length()), server, port))
-                : Optional.empty();
+        if (!text.matches(Pattern.quote(prefix + NAME_PREFIX) + "[1-9] .+")) {
+            return Optional.empty();
+        }
+        NfsClient other = new NfsClient(text.substring(prefix.length()), server, port);
+        return other.machine().equals(machine()) ? Optional.empty() : Optional.of(other);
+    }
+
+    int minorVersion() {
+        return name.charAt(NAME_PREFIX.length()) - '0';
+    }
+
+    /** The part of the name that all clients of a machine share. */
+    private String machine() {
+        return name.substring(NAME_PREFIX.length() + 1);
     }
 }

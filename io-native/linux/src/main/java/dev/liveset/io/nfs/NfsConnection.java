@@ -19,6 +19,12 @@ final class NfsConnection implements AutoCloseable {
     private static final int CREATE_SESSION = 43;
     private static final int CALLBACK_PROGRAM = 0x4000_0000;
 
+    /** The reserved ports that Linux's own client uses. */
+    private static final int FIRST_PORT = 665;
+
+    private static final int LAST_PORT = 1023;
+    private static final int PORTS_TO_TRY = 20;
+
     private final Socket socket = new Socket();
     private final NfsClient client;
     private int calls;
@@ -35,6 +41,7 @@ final class NfsConnection implements AutoCloseable {
     byte[] introduce(int timeoutMillis) throws IOException {
         socket.setSoLinger(true, 0); // After the close, the kernel must not go on sending a request.
         socket.setSoTimeout(timeoutMillis);
+        bindReservedPort();
         socket.connect(new InetSocketAddress(client.server(), client.port()), timeoutMillis);
         ByteBuffer operation =
                 operation(EXCHANGE_ID).putLong(ThreadLocalRandom.current().nextLong());
@@ -46,6 +53,17 @@ final class NfsConnection implements AutoCloseable {
         byte[] idAndSequence = new byte[12];
         result.get(8, idAndSequence); // It follows the operation's number and status.
         return idAndSequence;
+    }
+
+    /** Some servers accept calls only from a port that needs root. Without one, the others still work. */
+    private void bindReservedPort() {
+        for (int tried = 0; tried < PORTS_TO_TRY && !socket.isBound(); tried++) {
+            try {
+                socket.bind(new InetSocketAddress(ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT + 1)));
+            } catch (IOException e) {
+                // It is in use, or this process is not root.
+            }
+        }
     }
 
     /** Creates a session, upon which the server drops everything that the name's previous client has held. */
@@ -64,7 +82,7 @@ final class NfsConnection implements AutoCloseable {
         ByteBuffer request = ByteBuffer.allocate(LONGEST_MESSAGE);
         put(request, 0, ++calls, 0, 2, NFS_PROGRAM, 4, 1); // A call of RPC 2 for the procedure 1 of NFS 4.
         put(request, AUTH_SYS, 20, 0, 0, 0, 0, 0, 0, 0); // Root without a machine name or groups, and no verifier.
-        put(request, 0, 1, count).put(operations.flip()); // No tag, and the minor version.
+        put(request, 0, client.minorVersion(), count).put(operations.flip()); // No tag.
         request.putInt(0, LAST_FRAGMENT | request.position() - Integer.BYTES);
         socket.getOutputStream().write(request.array(), 0, request.position());
 

@@ -20,19 +20,14 @@ final class NfsLocks {
 
     /** Before version 4, locks have no lease. */
     static boolean lastUntilReboot(MountTable.Entry mount) {
-        return mount.type().equals("nfs") && !hasLease(mount) && !areLocal(mount);
+        return mount.type().equals("nfs") && !mount.isNfs4() && !areLocal(mount);
     }
 
     /** Whether the server never learns of a lock. QEMU takes POSIX locks, so {@code local_lock=flock} does not count. */
     static boolean areLocal(MountTable.Entry mount) {
         return mount.type().equals("nfs")
-                && !hasLease(mount)
+                && !mount.isNfs4()
                 && (mount.options().contains("nolock") || Set.of("all", "posix").contains(mount.option("local_lock")));
-    }
-
-    static boolean hasLease(MountTable.Entry mount) {
-        return mount.type().equals("nfs4")
-                || mount.type().equals("nfs") && mount.option("vers").startsWith("4");
     }
 
     static Duration lease(Path root, MountTable.Entry mount) {

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +24,7 @@ class BootWitnessTest {
     @TempDir
     Path root;
 
+    private final List<String> warnings = new ArrayList<>();
     private Optional<String> incarnation = Optional.of("a.1");
     private FakeMachine machine;
     private BootWitness witness;
@@ -32,8 +33,8 @@ class BootWitnessTest {
     @BeforeEach
     void boot() throws IOException {
         machine = FakeMachine.named("alpha", root, root);
-        directory = BootWitness.directory(root);
-        witness = new BootWitness(root, root, () -> incarnation);
+        directory = root.resolve(".clients");
+        witness = new BootWitness(root, directory, "", warnings::add);
     }
 
     @AfterEach
@@ -57,27 +58,27 @@ class BootWitnessTest {
 
     @Test
     void shouldLockOnlyTheFileOfThePresentIncarnation() throws IOException {
-        witness.update(0);
+        witness.update(incarnation, 0);
         assertEquals("127.0.0.1 2049 Linux NFSv4.1 alpha", Files.readString(directory.resolve("a.1")));
         awaitLock("a.1", true);
 
         Files.createFile(directory.resolve("b.1"));
         incarnation = Optional.of("a.2");
-        witness.update(1);
+        witness.update(incarnation, 1);
         awaitLock("a.2", true);
         assertEquals(List.of("a.2", "b.1"), names());
 
         incarnation = Optional.empty();
-        witness.update(2);
+        witness.update(incarnation, 2);
         awaitLock("a.2", false);
     }
 
     @Test
     void shouldTakeOverFromThePreviousProcess() throws IOException {
-        witness.update(0);
+        witness.update(incarnation, 0);
         awaitLock("a.1", true);
-        try (BootWitness next = new BootWitness(root, root, () -> incarnation)) {
-            next.update(0);
+        try (BootWitness next = new BootWitness(root, directory, "", warnings::add)) {
+            next.update(incarnation, 0);
             witness.close();
             awaitLock("a.1", true);
         }
@@ -87,11 +88,24 @@ class BootWitnessTest {
     @Test
     void shouldPublishNothingUntilTheMountAllowsIt() throws IOException {
         machine.mount(FakeMachine.OPTIONS.replace("4.1", "3"));
-        witness.update(0);
+        witness.update(incarnation, 0);
         assertFalse(Files.exists(directory));
 
         machine.mount(FakeMachine.OPTIONS);
-        witness.update(TimeUnit.MINUTES.toNanos(5));
+        witness.update(incarnation, BootWitness.CHECK_NANOS);
         assertTrue(Files.exists(directory.resolve("a.1")));
+    }
+
+    @Test
+    void shouldWarnOnceWhileItCannotPublish() throws IOException {
+        Files.createFile(directory);
+        witness.update(incarnation, 0);
+        witness.update(incarnation, BootWitness.CHECK_NANOS);
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.get(0).contains(directory + " cannot be written"), warnings::toString);
+
+        Files.delete(directory);
+        witness.update(incarnation, 2 * BootWitness.CHECK_NANOS);
+        awaitLock("a.1", true);
     }
 }

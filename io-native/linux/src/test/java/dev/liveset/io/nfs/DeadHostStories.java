@@ -27,7 +27,7 @@ final class DeadHostStories {
     private static final int MESSAGES = 4;
     private static final int STATUS_AT = 24;
     private static final int CLID_INUSE = 10_017;
-    private static final int STARTS = 5;
+    private static final int ROUNDS = DeadHostLocks.ATTEMPTS + 1;
 
     private interface Step {
         void run() throws Exception;
@@ -50,6 +50,7 @@ final class DeadHostStories {
     private volatile boolean isServerSilent;
     private volatile boolean isRefused;
     private volatile long nanosPerLook;
+    private volatile int sourcePort;
     private volatile ScriptedClient booting;
     private volatile ScriptedClient booted;
 
@@ -59,7 +60,7 @@ final class DeadHostStories {
         image = Files.createFile(shared.resolve(name + ".img")).getFileName().toString();
         survivor = FakeMachine.named("survivor", work.resolve(name), shared);
         survivor.mount(FakeMachine.OPTIONS + ",port=" + relay.getLocalPort());
-        witness = Files.createDirectories(BootWitness.directory(shared)).resolve(name + ".1");
+        witness = Files.createDirectories(shared.resolve(".clients")).resolve(name + ".1");
         publish(name);
         survivorsMount = new ScriptedClient("survivor-of-" + name).mounted();
         dead = new ScriptedClient(name).mounted();
@@ -67,7 +68,7 @@ final class DeadHostStories {
         assertFalse(survivorsMount.lock(image));
         reset = List.of(name + ".1");
         locks = new DeadHostLocks(
-                survivor.root(), shared, () -> reset, warnings::add, () -> clock.addAndGet(nanosPerLook));
+                survivor.root(), witness.getParent(), () -> reset, warnings::add, () -> clock.addAndGet(nanosPerLook));
         new Thread(this::relay).start();
     }
 
@@ -104,7 +105,7 @@ final class DeadHostStories {
 
         DeadHostStories older = new DeadHostStories(work, "older");
         Files.delete(older.witness);
-        older.waitsForTheLease("has published no NFS client name");
+        older.waitsForTheLease(null);
 
         DeadHostStories twin = new DeadHostStories(work, "twin");
         twin.publish("survivor");
@@ -148,11 +149,9 @@ final class DeadHostStories {
     }
 
     private void releasesTheLocksOfADeadHost() throws Exception {
-        locks.releaseIfLocked(List.of(Files.createFile(survivor.shared().resolve(name + ".free"))));
-        assertEquals(0, messages.get(), "a call was sent although no lock was in the way");
-        for (int start = 0; start < STARTS; start++) {
-            locks.releaseIfLocked(List.of(survivor.shared().resolve(image)));
-        }
+        report();
+        assertEquals(MESSAGES, messages.get());
+        assertTrue(sourcePort < 1024, "the calls have come from the port " + sourcePort);
         assertTrue(survivorsMount.lock(image), warnings::toString);
         assertFalse(dead.hasSession());
         assertEquals(List.of(), warnings);
@@ -169,11 +168,11 @@ final class DeadHostStories {
         at(first, this::beginMount);
         at(second, this::endMount);
         runSteps(-1);
-        refuseStarts();
+        report();
         for (int unsent = 0; unsent <= second; unsent++) {
             runSteps(unsent);
         }
-        refuseStarts();
+        report();
         assertTrue(booted.hasSession(), name);
         assertFalse(survivorsMount.lock(name + ".new"), name);
         assertTrue(survivorsMount.lock(image), name);
@@ -192,7 +191,7 @@ final class DeadHostStories {
 
     /** @param reason null if nothing must be said */
     private void waitsForTheLease(String reason) throws Exception {
-        refuseStarts();
+        report();
         assertUntouched();
         assertEquals(reason == null ? 0 : 1, warnings.size(), warnings::toString);
         assertTrue(reason == null || warnings.get(0).contains(reason), warnings::toString);
@@ -214,8 +213,8 @@ final class DeadHostStories {
         steps.remove(message);
     }
 
-    private void refuseStarts() throws IOException {
-        for (int start = 0; start < STARTS; start++) {
+    private void report() {
+        for (int round = 0; round < ROUNDS; round++) {
             locks.release();
         }
     }
@@ -224,6 +223,7 @@ final class DeadHostStories {
         while (true) {
             try (Socket client = relay.accept();
                     Socket server = new Socket(InetAddress.getLoopbackAddress(), 2049)) {
+                sourcePort = client.getPort();
                 while (!isServerSilent) {
                     pass(client, server);
                     pass(server, client);

@@ -43,6 +43,11 @@ class NfsClientTest {
 
         machine.write("sys/fs/nfs/net/nfs_client/identifier", "own\n");
         assertEquals("Linux NFSv4.2 own/alpha.example.org", machine.client().name());
+
+        machine.write("sys/fs/nfs/net/nfs_client/identifier", "x".repeat(64) + "\n");
+        assertEquals(
+                "Linux NFSv4.2 " + "x".repeat(63) + "/alpha.example.org",
+                machine.client().name());
     }
 
     @ParameterizedTest
@@ -80,6 +85,9 @@ class NfsClientTest {
         assertEquals(Optional.of(beta), own.peer(beta.text()));
         assertEquals(Optional.empty(), own.peer(own.text()));
         assertEquals(Optional.empty(), own.peer(new NfsClient(beta.name(), "127.0.0.2", 2049).text()));
+        assertEquals(Optional.empty(), own.peer(own.text().replace("v4.1", "v4.2")));
+        assertEquals(
+                2, own.peer(beta.text().replace("v4.1", "v4.2")).orElseThrow().minorVersion());
         assertEquals(Optional.empty(), own.peer(""));
     }
 }

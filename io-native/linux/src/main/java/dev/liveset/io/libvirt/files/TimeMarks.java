@@ -2,9 +2,10 @@ package dev.liveset.io.libvirt.files;
 
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Xml;
-import dev.liveset.runtime.files.PrivateFiles;
+import dev.liveset.runtime.files.SharedFile;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -87,7 +88,7 @@ public final class TimeMarks {
         try {
             FileModes.directory(directory);
             Files.deleteIfExists(path(vm, ending));
-            PrivateFiles.write(path(vm, ending), "");
+            SharedFile.write(path(vm, ending), new byte[0]);
             return true;
         } catch (IOException e) {
             return false;
@@ -97,7 +98,7 @@ public final class TimeMarks {
     /** Tells the other hosts that this one is starting the VM. Returns false if the storage takes no data. */
     public boolean beginStart(VmId vm) {
         try {
-            return set(vm, STARTING) && Files.size(Files.write(path(vm, STARTING), new byte[] {'\n'})) > 0;
+            return set(vm, STARTING) && Files.size(SharedFile.write(path(vm, STARTING), new byte[] {'\n'})) > 0;
         } catch (IOException e) {
             return false;
         }
@@ -122,7 +123,7 @@ public final class TimeMarks {
         Path own = path(socket, migration);
         FileModes.directory(directory);
         FileModes.directory(own.getParent());
-        PrivateFiles.write(own, "");
+        SharedFile.write(own, new byte[0]);
         String start = HomeRecord.digest(socket);
         File[] marks = own.getParent().toFile().listFiles((parent, name) -> name.startsWith(start));
         if (marks == null) {
@@ -142,7 +143,7 @@ public final class TimeMarks {
 
     public void renewMigration(String socket, UUID migration) {
         try {
-            PrivateFiles.write(path(socket, migration), "\n");
+            SharedFile.write(path(socket, migration), new byte[] {'\n'});
         } catch (IOException e) {
             // The mark outlasts the moment in which the migration connects, and only then can two be mixed up.
         }
@@ -171,7 +172,8 @@ public final class TimeMarks {
         Map<String, String> lists = new HashMap<>();
         for (File file : files == null ? new File[0] : files) {
             try {
-                String text = Files.readString(file.toPath()); // First, because it makes NFS fetch the file's time.
+                // First, because it makes NFS fetch the file's time.
+                String text = SharedFile.readString(file.toPath());
                 if (isRecent(file, PLAIN_MILLIS)) {
                     lists.put(file.getName(), text);
                 }
@@ -206,7 +208,7 @@ public final class TimeMarks {
     /** Notes that {@code virsh save} has ended this run. Only the operator knows the file that has the memory. */
     public void noteSaved(VmId vm, String run) throws IOException {
         FileModes.directory(directory);
-        PrivateFiles.write(path(vm, SAVED), run);
+        SharedFile.write(path(vm, SAVED), run.getBytes(StandardCharsets.UTF_8));
     }
 
     public void forgetSaved(VmId vm) throws IOException {
@@ -216,7 +218,7 @@ public final class TimeMarks {
     boolean isSaved(VmId vm, String run) throws IOException {
         DomainFile.refresh(directory);
         return Files.exists(path(vm, SAVED))
-                && Files.readString(path(vm, SAVED)).equals(run);
+                && SharedFile.readString(path(vm, SAVED)).equals(run);
     }
 
     /** Notes that another tool has undefined the VM's domain. */
