@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.daemon.control.Reply;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -140,6 +141,22 @@ abstract class OperatorStory {
                 .filter(finding -> finding.startsWith("PROBLEM") || finding.startsWith("WARNING"))
                 .filter(Pattern.compile(pattern).asPredicate())
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns each block of commands under this heading of LIBVIRT.md, as one line. */
+    List<String> recipe(String heading) throws IOException {
+        String section = Files.readString(Path.of("../core/docs/operate/LIBVIRT.md"))
+                .split("### " + heading + "\n", 2)[1]
+                .split("\n#", 2)[0];
+        return Stream.of(section.split("\n\n", -1))
+                .filter(block -> block.startsWith("    "))
+                .map(block -> block.strip()
+                        .replace("\\\n", "")
+                        .replace("\n", " &&")
+                        .replace("/srv/nfs2", directory + "/second")
+                        .replace("/srv/nfs", pair.images().toString())
+                        .replace("/backup", directory + "/backup"))
+                .toList();
     }
 
     void follow(String host, String message) throws Exception {

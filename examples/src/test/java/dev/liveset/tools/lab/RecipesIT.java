@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,22 +17,6 @@ class RecipesIT extends OperatorStory {
     /** The lab has no watchdog, service, key, alert program or second network, and its statefile is a local file. */
     private static final String NOT_OF_THE_LAB =
             "^(?!.*(watchdog|Liveset does not start|no key|alert program|statefile|could not restart all|timings))";
-
-    /** Returns each block of commands under the heading, as one line. */
-    private List<String> recipe(String heading) throws IOException {
-        String section = Files.readString(Path.of("../core/docs/operate/LIBVIRT.md"))
-                .split("### " + heading + "\n", 2)[1]
-                .split("\n#", 2)[0];
-        return Stream.of(section.split("\n\n", -1))
-                .filter(block -> block.startsWith("    "))
-                .map(block -> block.strip()
-                        .replace("\\\n", "")
-                        .replace("\n", " &&")
-                        .replace("/srv/nfs2", directory + "/second")
-                        .replace("/srv/nfs", pair.images().toString())
-                        .replace("/backup", directory + "/backup"))
-                .toList();
-    }
 
     @Test
     void shouldRestoreAVmFromABackup() throws Exception {

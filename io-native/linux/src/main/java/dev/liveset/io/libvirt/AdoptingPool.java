@@ -3,11 +3,13 @@ package dev.liveset.io.libvirt;
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.VmId;
+import dev.liveset.member.HostView;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,6 +57,22 @@ record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
     @Override
     public CommandResult remove(VmId vm) {
         return await(() -> pool.operations().remove(vm.uuid()));
+    }
+
+    @Override
+    public List<String> otherHosts() throws IOException {
+        return currentView().hosts().stream()
+                .filter(host -> !host.id().equals(pool.id()))
+                .map(HostView::name)
+                .toList();
+    }
+
+    @Override
+    public List<String> unfitHosts(VmId vm) throws IOException {
+        return currentView().vm(vm.uuid()).stream()
+                .flatMap(found -> found.unfitHosts().stream())
+                .map(HostView::name)
+                .toList();
     }
 
     /** A command that is rejected at once was never sent. After any later failure, it may still take effect. */

@@ -2,6 +2,7 @@ package dev.liveset.io.libvirt;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
+import dev.liveset.answers.Advice;
 import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.LibvirtDomains.Domain;
 import dev.liveset.io.storage.HostStorage;
@@ -42,7 +43,22 @@ public final class DomainAdoption {
 
         /** Removes the VM if it is stopped everywhere. */
         CommandResult remove(VmId vm);
+
+        /** Returns the names of the pool's other hosts. Without any, no VM is refused for what they report. */
+        default List<String> otherHosts() throws IOException {
+            return List.of();
+        }
+
+        /** Returns the names of the hosts that have reported that they could not start the VM. */
+        default List<String> unfitHosts(VmId vm) throws IOException {
+            return List.of();
+        }
     }
+
+    /** The other hosts check a new VM within a second or two. Only one that finds a fault says anything. */
+    private static final long REPORTS_NANOS = 4_000_000_000L;
+
+    private static final long POLL_MILLIS = 200;
 
     private final LibvirtDomains libvirt;
     private final Pool pool;
@@ -177,9 +193,33 @@ public final class DomainAdoption {
         if (added.status() == CommandResult.Status.DONE && accepted.contains(Objection.LOCAL_DISK)) {
             libvirt.acceptLocalDisks(domain.id());
         }
-        if (added.status() != CommandResult.Status.DONE || !domain.runsHere()) {
-            return added;
+        CommandResult result =
+                added.status() == CommandResult.Status.DONE && domain.runsHere() ? keepRunning(domain) : added;
+        boolean needsWitness = !isInPool && !accepted.contains(Objection.LOCAL_DISK) && libvirt.hasLocalDefinitions();
+        if (result.status() == CommandResult.Status.DONE && needsWitness && isUnfitOnAllOthers(domain.id())) {
+            unprotect(domain.id(), false);
+            return CommandResult.refused(domain.name() + " cannot be protected, because no other host could start it."
+                    + " Their logs say why. The directory of definitions is on a local file system here, so mount its"
+                    + " share. If this host serves the share, move the VM's disks and firmware state onto it"
+                    + Advice.PROTECT_ANYWAY.words() + ".");
         }
+        return result;
+    }
+
+    /** A host that serves the share, or has not mounted it, cannot tell which of its files the others reach. */
+    private boolean isUnfitOnAllOthers(VmId vm) throws IOException, InterruptedException {
+        List<String> others = pool.otherHosts();
+        long until = System.nanoTime() + REPORTS_NANOS;
+        while (!others.isEmpty() && until - System.nanoTime() > 0) {
+            if (pool.unfitHosts(vm).containsAll(others)) {
+                return true;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        return false;
+    }
+
+    private CommandResult keepRunning(Domain domain) {
         CommandResult started = pool.startHere(domain.id());
         return started.status() == CommandResult.Status.DONE
                 ? started
