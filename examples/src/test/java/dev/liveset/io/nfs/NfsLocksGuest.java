@@ -22,7 +22,6 @@ public final class NfsLocksGuest {
     private NfsLocksGuest() {}
 
     public static void main(String[] args) throws InterruptedException {
-        // Directory delegations are off for the whole kernel once the first host has joined.
         Map<String, Preparation> outages = new LinkedHashMap<>();
         Map<String, Preparation> failovers = new LinkedHashMap<>();
         for (String cache : List.of("none", "writeback")) {
@@ -52,7 +51,7 @@ public final class NfsLocksGuest {
         System.out.println("guest: " + passed + " of " + results.size() + " stories have passed");
     }
 
-    private static boolean play(String name, Preparation preparation) throws Exception {
+    private static boolean play(String name, Preparation preparation) {
         try {
             System.out.println(name + ": " + preparation.of(new Story(name)).call());
             return true;

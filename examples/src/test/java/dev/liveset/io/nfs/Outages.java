@@ -14,6 +14,7 @@ import dev.liveset.io.nfs.GuestHost.Qemu;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -33,16 +34,32 @@ final class Outages {
         new DomainFile(story.atHome.resolve("domains")).create(VM, "<domain><uuid>" + VM + "</uuid></domain>");
         return () -> {
             WriteDelegations.recall(List.of(story.atPeer.resolve(IMAGE)));
+            edit(story.atPeer, "peer");
             poll(story.atPeer, "peer");
+            edit(story.atHome, "home");
             poll(story.atHome, "home");
-            requireEqual(
-                    "no delegation",
-                    story.serversView("states").contains("deleg") ? story.serversView("states") : "no delegation");
-            String result = outlast(story, guest, () -> poll(story.atPeer, "peer"));
+            poll(story.atHome, "home");
+            boolean hasDirectories = story.delegations().stream().anyMatch(delegation -> !delegation.endsWith(IMAGE));
+            Path mark = Path.of("/export", story.name, "domains/.marks", VM + ".mirrored");
+            long markedMillis = mark.toFile().lastModified();
+            // Older servers give QEMU a read delegation, and newer ones delegate directories. No poll conflicts with
+            // those.
+            List<String> held = new ArrayList<>(story.delegations());
+            held.remove("r " + story.name + "/" + IMAGE);
+            held.removeIf(
+                    delegation -> delegation.matches("r .*(" + story.name + "|domains|\\.marks|plain|\\.clients)"));
+            requireEqual(List.of(), held);
+            String result = outlast(story, guest, () -> {
+                if (!hasDirectories) {
+                    edit(story.atPeer, "peer");
+                }
+                return poll(story.atPeer, "peer");
+            });
             requireEqual("written", result);
+            requireEqual(true, mark.toFile().lastModified() - markedMillis > NfsLocksGuest.LEASE_SECONDS * 1000L);
             Story.requireLocked(story.atPeer.resolve(IMAGE));
             story.requireNoWarnings();
-            return "the guest writes on";
+            return "the guest writes on" + (hasDirectories ? ", beside delegated directories" : ", even after an edit");
         };
     }
 
@@ -75,12 +92,16 @@ final class Outages {
         return write.get().equals("written") ? guest.write() : write.get();
     }
 
-    /** Reads and replaces each kind of shared file, lists the directories, and looks at the image. */
-    private static Object poll(Path share, String host) throws IOException {
+    private static void edit(Path share, String host) throws IOException {
         DomainFile files = new DomainFile(share.resolve("domains"));
         Xml definition = files.parse(VM);
         files.replace(VM, definition, definition.put(Xml.withContent("title", host + System.nanoTime())));
         files.write(VM, files.home(VM), files.home(VM).at(host + System.nanoTime(), definition.text(), "", List.of()));
+    }
+
+    /** Reads each kind of shared file, renews the marks, lists the directories, and looks at the image. */
+    private static Object poll(Path share, String host) throws IOException {
+        DomainFile files = new DomainFile(share.resolve("domains"));
         TimeMarks marks = files.marks();
         requireEqual(true, marks.beginLook(VM));
         marks.confirmLook(VM);

@@ -10,14 +10,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Two hosts of {@link NfsLocksGuest}, which have mounted a directory of their own with an image in it. */
 final class Story {
     static final String IMAGE = "db.qcow2";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(100);
+    private static final Duration PATIENCE = Duration.ofSeconds(200);
     private static final long POLL_NANOS = 500_000_000L;
+
+    private static final Pattern DELEGATION = Pattern.compile("type: deleg, access: (\\w+),.*?filename: \"(.*?)\"");
 
     final String name;
     final GuestHost home;
@@ -70,6 +73,15 @@ final class Story {
                     .findFirst()
                     .orElse("unknown");
         }
+    }
+
+    /** Returns the access and the file of each delegation of the home. */
+    List<String> delegations() throws IOException {
+        return DELEGATION
+                .matcher(serversView("states"))
+                .results()
+                .map(found -> found.group(1) + " " + found.group(2))
+                .toList();
     }
 
     /** Throws unless another client has the image locked. */

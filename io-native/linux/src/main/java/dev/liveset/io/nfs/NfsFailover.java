@@ -49,7 +49,6 @@ public final class NfsFailover {
     private static final NfsFailover OF_THIS_MACHINE = new NfsFailover(Path.of("/"));
 
     private final Path root;
-    private final DirectoryDelegations delegations;
     private final Map<Place, Path> places = new EnumMap<>(Place.class);
     private final Map<Path, WitnessDirectory> directories = new HashMap<>();
 
@@ -61,7 +60,6 @@ public final class NfsFailover {
     /** @param root the directory that holds {@code proc}, {@code sys} and {@code etc} */
     NfsFailover(Path root) {
         this.root = root;
-        delegations = new DirectoryDelegations(root, this::warn);
     }
 
     public static NfsFailover ofThisMachine() {
@@ -130,9 +128,6 @@ public final class NfsFailover {
                         "-" + Integer.toHexString(client.text().hashCode())));
 
         Optional<String> incarnation = pool.incarnation();
-        if (incarnation.isPresent() && !mounts.isEmpty()) {
-            delegations.turnOff();
-        }
         directories.forEach((path, directory) -> {
             if (endings.containsKey(path)) {
                 directory.keepWitness(incarnation, endings.get(path));

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * Files that note a moment. Some shares, such as CephFS, take a file's time from its writer, so a mark expires when it
  * has stayed the same for long enough by the reader's own clock. The marks have a directory of their own, because each change
- * of a directory makes NFS clients look all its files up again.
+ * of a directory makes NFS clients look all its files up again. Those that an idle host renews keep their file on NFS 4, where a
+ * new name would conflict with an absent host's delegation of the directory (RECOVERY, "NFS outages").
  */
 public final class TimeMarks {
     /** The mark of a host that died during a start counts this long. */
@@ -158,10 +159,23 @@ public final class TimeMarks {
         Path lists = directory.resolve(PLAIN);
         if (text.isEmpty()) {
             Files.deleteIfExists(lists.resolve(host));
-        } else {
+        } else if (!renew(lists.resolve(host), text)) {
             FileModes.directory(directory);
             FileModes.directory(lists);
             DurableFile.replace(lists.resolve(host), text);
+        }
+    }
+
+    /** Writes the file again in place if it has this text already, so that no reader can see a mixture. */
+    private static boolean renew(Path file, String text) {
+        try {
+            boolean isSame = SharedFile.readString(file).equals(text);
+            if (isSame) {
+                SharedFile.overwrite(file, text.getBytes(StandardCharsets.UTF_8));
+            }
+            return isSame;
+        } catch (IOException e) {
+            return false;
         }
     }
 
@@ -186,12 +200,32 @@ public final class TimeMarks {
 
     /** Takes the time before a look at the domain, because a write afterwards could hang, and vouch for too much. */
     public boolean beginLook(VmId vm) {
+        try {
+            if (SharedFile.isOnNfs4(path(vm, LOOKING))) {
+                SharedFile.overwrite(path(vm, LOOKING), new byte[] {'\n'});
+                return true;
+            }
+        } catch (IOException e) {
+            // It is missing, or the share is full, where an empty file may still fit.
+        }
         return set(vm, LOOKING);
     }
 
     /** Notes that the shared files had the VM's disks at the time of {@link #beginLook}. */
     public void confirmLook(VmId vm) {
-        path(vm, LOOKING).toFile().renameTo(path(vm, MIRRORED).toFile()); // An older mark only vouches for less.
+        Path looking = path(vm, LOOKING);
+        File mirrored = path(vm, MIRRORED).toFile();
+        try {
+            boolean isOnNfs4 = SharedFile.isOnNfs4(looking);
+            if (isOnNfs4 && mirrored.setLastModified(FileTimes.modifiedMillis(looking))) {
+                return;
+            }
+            if (looking.toFile().renameTo(mirrored) && isOnNfs4) {
+                set(vm, LOOKING); // For the next look.
+            }
+        } catch (IOException e) {
+            // An older mark only vouches for less.
+        }
     }
 
     /** Tells the VM's next home that the definition misses no snapshot of the last run. */
