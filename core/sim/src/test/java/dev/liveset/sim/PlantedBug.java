@@ -510,7 +510,8 @@ public enum PlantedBug {
     VACANT_PLACE_COUNTS(
             edit("LivesetState", "this.counted = pool.countedHosts();", "this.counted = all;"),
             edit("Lease", "hosts = pool.countedHosts();", "hosts = pool.allHosts();"),
-            edit("Lease", "pool.vacantPlaces() & shownExcluded", "0")),
+            edit("Lease", "(quorum.keptOut() | pool.vacantPlaces())", "quorum.keptOut()"),
+            edit("Lease", "settled | vacantEntries.keptOut()", "settled")),
     /**
      * A host that left the pool cleanly cannot start the pool again while another host is dead. It should be able to do
      * so once an operator has confirmed that the dead host is off.

@@ -80,10 +80,11 @@ final class HeartbeatOutput {
         if (write != null) {
             publisher.fill(write.section, nowNanos);
             write.section.networkSigns |=
-                    HostSection.SINCE_0_7 | forecast.sign() | regions.sign(recovery.awaitedHosts());
+                    HostSection.SINCE_0_7 | forecast.sign() | lease.signs() | regions.sign(recovery.awaitedHosts());
             changes.beforeWrite(write.section);
             unwelcome = changes.unwelcomeHosts();
             quorum.deferJoins(changes.defersJoins());
+            quorum.onNewcomers(changes.newcomers());
             effects.add(write);
             lease.writeBegins(write.section);
         }

@@ -13,6 +13,9 @@ import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.Edition;
 import dev.liveset.quorum.membership.QuorumPools;
 import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.HostSection;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,7 @@ public class LeaseTest {
     private boolean online = true;
     private long liveset = 0b111;
     private long waiting;
+    private long keptOut;
     private Lease lease = lease(PoolConfig.Mode.STRICT);
     private long now;
 
@@ -105,6 +109,49 @@ public class LeaseTest {
         assertEquals(8 * SECOND, evidence());
     }
 
+    @Test
+    void shouldRestOnAnEntryThatAMembersSectionHas() {
+        keepOutHost2();
+        writeAndReadBack(1);
+        beat(1_000, MEMBER);
+        assertEquals(1_000 * SECOND, evidence());
+    }
+
+    /** A booting host would take this one for ended, if that write landed. */
+    @Test
+    void shouldNotRestOnAnEntryWhileAStartingSectionMayLand() {
+        keepOutHost2();
+        lease.writeBegins(section(1, true));
+        lease.onFailure();
+        writeAndReadBack(2);
+        beat(1_000, MEMBER);
+        assertEquals(BOUND, evidence());
+    }
+
+    private void keepOutHost2() {
+        liveset = 0b011;
+        keptOut = 0b100;
+        waiting = 0b100;
+    }
+
+    private HostSection section(long sequence, boolean isStarting) {
+        HostSection section = new HostSection();
+        section.incarnation = BOOT;
+        section.longSequence = sequence;
+        section.starting = isStarting;
+        section.excludedHosts = keptOut;
+        return section;
+    }
+
+    private void writeAndReadBack(long sequence) {
+        StatefileSnapshot read = new StatefileSnapshot(3);
+        read.status[0] = SectionStatus.VALID;
+        read.section[0].copyFrom(section(sequence, false));
+        lease.writeBegins(read.section[0]);
+        lease.written(0);
+        assertTrue(lease.read(0, read));
+    }
+
     private long evidence() {
         return lease.heardByAllNanos(now);
     }
@@ -140,14 +187,11 @@ public class LeaseTest {
                     case "online" -> online;
                     case "currentLiveset" -> liveset;
                     case "leftBehind" -> waiting;
-                    case "keptOut" -> 0L;
+                    case "keptOut" -> keptOut;
                     default -> throw new AssertionError(method);
                 });
-        Lease made = new Lease(
-                new AgentConfig(pool, 0, BOOT, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0)),
-                arming,
-                quorum,
-                null);
+        AgentConfig config = new AgentConfig(pool, 0, BOOT, true, null, 0, 0, 0, 0, null, false, new FateLink(0, 0));
+        Lease made = new Lease(config, arming, quorum, new OutageReporter(config, quorum));
         OutageFacts facts = new OutageFacts();
         facts.readBackNanos = 0;
         made.resume(facts);

@@ -219,6 +219,20 @@ public final class EditionVote {
                 && pool.edition().statefile().equals(running.edition().mirror());
     }
 
+    /**
+     * Returns the hosts that the last change has added. If no section has the configuration before it, this host may be
+     * one of them.
+     */
+    public long newcomers() {
+        if (number(running) == 0) {
+            return HostSet.EMPTY;
+        }
+        if (before == null) {
+            return HostSet.of(self);
+        }
+        return running.countedHosts() & ~before.countedHosts();
+    }
+
     /** Returns the configuration that other hosts may switch to at any moment, or null if there is none. */
     public PoolConfig pending() {
         if (number(held) > number(running)) {

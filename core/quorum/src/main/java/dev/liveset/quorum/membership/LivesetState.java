@@ -60,6 +60,8 @@ public final class LivesetState {
     long unwelcome;
     /** Whether this host accepts a joining host only after another member has. */
     boolean defersJoins;
+    /** Hosts that the pool's last change has added. A member that has not switched to it does not know them. */
+    long newcomers;
     /** Members that a verdict has found to be running without the statefile, under the majority policy. */
     long withoutStatefile;
     /**

@@ -1,6 +1,7 @@
 package dev.liveset.quorum.membership;
 
 import dev.liveset.HostSet;
+import dev.liveset.internal.ConfigDigest;
 import java.util.Arrays;
 
 /**
@@ -15,6 +16,7 @@ final class MissingHosts {
     private final LivesetState state;
     private final Sightings seen;
     private final SilenceRule silence;
+    private final int hostsDigest;
     /** For each host: the time from which it no longer vouches for any peer. */
     private final long[] endNanos = new long[HostSet.MAX_HOSTS];
     /** For each missing host: when the last echo that could have kept it running expires. */
@@ -26,6 +28,7 @@ final class MissingHosts {
         this.state = state;
         this.seen = state.seen;
         this.silence = silence;
+        hostsDigest = ConfigDigest.hosts(state.pool);
     }
 
     /**
@@ -39,7 +42,8 @@ final class MissingHosts {
         Arrays.fill(endNanos, UNKNOWN);
         Arrays.fill(expiryNanos, UNKNOWN);
         long ended = 0;
-        for (long rest = state.counted; rest != 0; rest &= rest - 1) {
+        long strangers = strangers(starting);
+        for (long rest = state.counted & ~strangers; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (HostSet.contains(starting, host)) {
                 endNanos[host] = host == state.self ? seen.beganNanos : Math.max(seen.beganNanos, seen.bootNanos[host]);
@@ -56,7 +60,8 @@ final class MissingHosts {
         long unused = state.counted;
         for (int first = earliest(unused); first >= 0; first = earliest(unused)) {
             unused = HostSet.without(unused, first);
-            for (long rest = unused & ~ended; rest != 0; rest &= rest - 1) {
+            long unaware = HostSet.contains(state.newcomers, first) ? strangers : HostSet.EMPTY;
+            for (long rest = unused & ~ended & ~unaware; rest != 0; rest &= rest - 1) {
                 int host = HostSet.lowest(rest);
                 if (expiryNanos[host] == UNKNOWN && needs(host, first)) {
                     expiryNanos[host] = endNanos[first] + fullSilence;
@@ -75,6 +80,28 @@ final class MissingHosts {
     /** Whether every echo that could keep a host running has expired, except for hosts returned by {@link #mayRun}. */
     boolean haveExpired() {
         return seen.observedNanos[state.self] >= expiredNanos;
+    }
+
+    /**
+     * Returns the hosts that may be members under an edition that has none of the starting hosts. Nothing limits such a
+     * member's lease, so its section proves no end: a late write may have put it there.
+     */
+    private long strangers(long starting) {
+        if (!HostSet.isSubset(starting & state.hbdomain, state.newcomers)) {
+            return HostSet.EMPTY;
+        }
+        long strangers = HostSet.EMPTY;
+        long mayBeMembers = state.counted;
+        for (long rest = state.counted & ~(state.newcomers & seen.starting); rest != 0; rest &= rest - 1) {
+            int host = HostSet.lowest(rest);
+            if (seen.readHostsDigest[host] == hostsDigest) {
+                // Any other host has since joined only under this edition.
+                mayBeMembers &= seen.readCurrent[host];
+            } else if (seen.readHostsDigest[host] != 0) {
+                strangers = HostSet.with(strangers, host);
+            }
+        }
+        return strangers & mayBeMembers & ~state.newcomers;
     }
 
     private int earliest(long hosts) {

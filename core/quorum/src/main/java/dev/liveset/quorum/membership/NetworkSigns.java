@@ -44,6 +44,9 @@ public final class NetworkSigns {
      */
     public static final int BLOCKER_SHIFT = 10;
 
+    /** No late write can hide this edition from a host that was removed from the pool. */
+    public static final int REMOVALS_LAST = 1 << 18;
+
     /** What a link with a carrier adds to the weight of its host. */
     public static final int LINK_WEIGHT = 16;
 

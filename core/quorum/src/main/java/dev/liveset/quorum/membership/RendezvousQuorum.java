@@ -145,6 +145,11 @@ public final class RendezvousQuorum implements QuorumView {
         state.defersJoins = defers;
     }
 
+    /** Sets the hosts that the pool's last change has added. */
+    public void onNewcomers(long hosts) {
+        state.newcomers = hosts;
+    }
+
     /** Sets the members without the statefile whose answer this host is waiting for as master. */
     public void onAwaited(long hosts) {
         blockers.onAwaited(hosts);

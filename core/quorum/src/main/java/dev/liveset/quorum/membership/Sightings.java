@@ -49,6 +49,8 @@ public final class Sightings {
     final int[] readPhase = new int[HostSet.MAX_HOSTS];
     /** The hosts that each host's section lists as excluded. */
     final long[] readExcluded = new long[HostSet.MAX_HOSTS];
+    /** The digest of the host list and edition in each host's section, or 0. */
+    final int[] readHostsDigest = new int[HostSet.MAX_HOSTS];
 
     /** The {@link NetworkSigns} bits in each host's section. */
     public final int[] readNetworkSigns = new int[HostSet.MAX_HOSTS];
@@ -287,6 +289,7 @@ public final class Sightings {
         readSfdomain[host] = section.sfdomain;
         readPhase[host] = section.phase;
         readExcluded[host] = section.excludedHosts;
+        readHostsDigest[host] = section.hostsDigest;
         weight[host] = section.weight;
         readNetworkSigns[host] = section.networkSigns;
         readLock(host, section.lockRequest, section.lockGrant);
