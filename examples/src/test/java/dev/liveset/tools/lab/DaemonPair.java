@@ -64,6 +64,7 @@ final class DaemonPair implements AutoCloseable {
 
     private final Map<String, Process> power = new HashMap<>();
     private final Map<String, UUID> boots = new HashMap<>();
+    private final StringBuilder settings = new StringBuilder();
     private boolean isTunnelled;
 
     /** Thrown if something that should happen does not. */
@@ -113,6 +114,11 @@ final class DaemonPair implements AutoCloseable {
         isTunnelled = false;
     }
 
+    /** Adds a line to each host's configuration. Call it before {@link #start}. */
+    void set(String line) {
+        settings.append(line).append('\n');
+    }
+
     void start() throws Exception {
         tell(site, "ip link set lo up && mount -t tmpfs -o size=2m none domains && mkdir locked");
         tell(site, "setpriv --pdeathsig KILL " + MOUNT + "-f stored locked &");
@@ -136,6 +142,7 @@ final class DaemonPair implements AutoCloseable {
             Files.writeString(
                     directory.resolve(host + ".conf"),
                     pool
+                            + settings
                             + """
                     name = %s
                     state-dir = %s
@@ -288,6 +295,29 @@ final class DaemonPair implements AutoCloseable {
                 sector.toString(),
                 stored().resolve(name).toString());
         run("qemu-img", "resize", stored().resolve(name).toString(), "32M");
+    }
+
+    /** The files that were open on the host fail for good, while their paths work, as after an expired NFS lease. */
+    void replaceMount(String host) throws Exception {
+        // The forced attempt ends the connection to bindfs, even if the mount is busy.
+        type(host, "(umount -f images || umount -l images) && " + MOUNT + "stored images");
+    }
+
+    /** Keeps a {@link WitnessGuest} from making requests and from seeing its power button, until {@link #wake}. */
+    void idle(String host, String vm, Path log) throws Exception {
+        machines.virsh(host, "blkdeviotune " + vm + " vda --live --total-bytes-sec 1");
+        awaitSilence(log);
+    }
+
+    void wake(String host, String vm) throws Exception {
+        machines.virsh(host, "blkdeviotune " + vm + " vda --live --total-bytes-sec 0");
+    }
+
+    void awaitSilence(Path log) throws Exception {
+        await("the guest is silent", () -> {
+            long size = Files.size(log);
+            return !within(Duration.ofSeconds(2), () -> Files.size(log) > size);
+        });
     }
 
     /** The VMs keep running. */

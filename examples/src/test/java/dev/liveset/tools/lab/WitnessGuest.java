@@ -1,6 +1,7 @@
 package dev.liveset.tools.lab;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,16 +81,40 @@ final class WitnessGuest {
             1000010000800000 packet: db 16, 0, 1, 0, 0, 0x80, 0, 0; the sector follows
             """;
 
+    /** Stands at 0xa0, and is called in place of the four bytes of {@code int 0x13} and {@code jb off}. */
+    private static final String RETRY = """
+            50            retry:  push ax
+            cd13                  int  0x13
+            58                    pop  ax
+            7309                  jnb  done
+            f4                    hlt
+            c706907c0100          mov  word [packet+2], 0x1
+            ebf1                  jmp  retry
+            c3            done:   ret
+            """;
+
     private WitnessGuest() {}
 
     /** Returns the start of its disk, which needs 32 MiB. */
     static byte[] bootSector() {
-        StringBuilder code = new StringBuilder();
-        PROGRAM.lines().forEach(line -> code.append(line, 0, line.indexOf(' ')));
-        byte[] sector = Arrays.copyOf(HexFormat.of().parseHex(code), 512);
+        byte[] sector = Arrays.copyOf(assemble(PROGRAM), 512);
         sector[510] = 0x55;
         sector[511] = (byte) 0xaa;
         return sector;
+    }
+
+    /** Like {@link #bootSector}, for a guest that repeats a failed request instead of giving up. */
+    static byte[] retryingBootSector() {
+        return ByteBuffer.wrap(bootSector())
+                .put(0x89, assemble("e8140090 call retry"))
+                .put(0xa0, assemble(RETRY))
+                .array();
+    }
+
+    private static byte[] assemble(String listing) {
+        StringBuilder code = new StringBuilder();
+        listing.lines().forEach(line -> code.append(line, 0, line.indexOf(' ')));
+        return HexFormat.of().parseHex(code);
     }
 
     /** The disk writes through, so that whatever is in the log outlasts a power cut. */
@@ -122,6 +147,11 @@ final class WitnessGuest {
                         .filter(line -> line.matches("[a-p]{16}"))
                         .toList()
                 : List.of();
+    }
+
+    /** Returns how many instances have written. */
+    static long boots(List<String> lines) {
+        return lines.stream().map(line -> line.substring(0, 8)).distinct().count();
     }
 
     /** Returns the harm that the log shows. */

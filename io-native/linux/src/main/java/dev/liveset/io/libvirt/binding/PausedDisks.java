@@ -37,13 +37,13 @@ public final class PausedDisks {
     }
 
     private static Optional<String> activate(long domain, DomainState state) throws LibvirtException {
-        if (!ask(domain, "query-migrate", "").contains("\"status\"")) {
+        if (!QemuCalls.ask(domain, "query-migrate", "").contains("\"status\"")) {
             return Optional.empty(); // This process has taken part in no migration.
-        } else if (ask(domain, "query-status", "").contains("\"postmigrate\"")) {
+        } else if (QemuCalls.ask(domain, "query-status", "").contains("\"postmigrate\"")) {
             // QEMU refuses this migration. A source that a migration has left behind must never be resumed.
             return state.isPausedForMigration() ? Optional.empty() : Optional.of("its last migration has failed");
         }
-        List<String> nodes = NODE.matcher(ask(domain, "query-named-block-nodes", "\"flat\":true"))
+        List<String> nodes = NODE.matcher(QemuCalls.ask(domain, "query-named-block-nodes", "\"flat\":true"))
                 .results()
                 .map(node -> node.group(1))
                 .toList();
@@ -58,21 +58,14 @@ public final class PausedDisks {
 
     private static String export(long domain, String node, boolean isWritable) throws LibvirtException {
         String id = "\"id\":\"" + EXPORT + "\"";
-        String answer = ask(
+        String answer = QemuCalls.ask(
                 domain,
                 "block-export-add",
                 id + ",\"type\":\"nbd\",\"node-name\":\"" + node + "\",\"writable\":" + isWritable);
         if (answer.contains("\"return\"")) {
-            ask(domain, "block-export-del", id); // A backup has just started a server.
+            QemuCalls.ask(domain, "block-export-del", id); // A backup has just started a server.
         }
         return answer;
-    }
-
-    private static String ask(long domain, String command, String arguments) throws LibvirtException {
-        long[] answer = new long[1];
-        QemuCalls.virDomainQemuMonitorCommand(
-                domain, "{\"execute\":\"" + command + "\",\"arguments\":{" + arguments + "}}", answer, 0);
-        return Libvirt.text(answer[0], "QEMU does not answer");
     }
 
     private static long qemuVersion(long connection) throws LibvirtException {

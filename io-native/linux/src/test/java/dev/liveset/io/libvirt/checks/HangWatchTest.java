@@ -38,9 +38,10 @@ class HangWatchTest {
     private long now;
     private String attributes = "";
     private String kind = "file";
+    private String type = "xen";
     private final HangWatch watch = new HangWatch(
-            vm -> Optional.of("<domain><devices><disk type='file' device='disk'><source " + kind + "='" + directory
-                    + "/image' " + attributes + "/><target dev='vda'/></disk></devices></domain>"),
+            vm -> Optional.of("<domain type='" + type + "'><devices><disk type='file' device='disk'><source " + kind
+                    + "='" + directory + "/image' " + attributes + "/><target dev='vda'/></disk></devices></domain>"),
             source -> Optional.of(directory.resolve("image"))
                     .filter(any -> source.attribute("pool").equals("files")),
             tasks::add,
@@ -110,6 +111,14 @@ class HangWatchTest {
         kind = ofSource;
         probe();
         assertEquals(fails, watch.fails(VM));
+    }
+
+    @Test
+    void shouldLeaveErrorsToQemu() {
+        kind = "dev";
+        type = "kvm";
+        probe();
+        assertFalse(watch.fails(VM));
     }
 
     @Test

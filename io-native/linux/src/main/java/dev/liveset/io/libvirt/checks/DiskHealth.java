@@ -1,0 +1,112 @@
+package dev.liveset.io.libvirt.checks;
+
+import dev.liveset.io.libvirt.binding.DiskCounters;
+import dev.liveset.io.libvirt.binding.DiskCounters.Requests;
+import dev.liveset.recovery.VmSight.DiskError;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Decides whether one disk fails for its guest. A guest may give up after a single error, as a file system does that
+ * turns read-only, so silence proves nothing: an error lasts until the disk has served a request. Pure.
+ */
+final class DiskHealth {
+    static final long LASTING_NANOS = 5_000_000_000L;
+
+    /** The last error that libvirt has reported since the previous counters. */
+    record Heard(long nanos, boolean isFull) {}
+
+    /** A cache can serve reads and writes of a lost disk, so a failed write or flush needs a success of its own kind. */
+    private enum Proof {
+        ANY_REQUEST,
+        WRITE,
+        FLUSH
+    }
+
+    private final Set<Proof> missing = EnumSet.noneOf(Proof.class);
+    /** The proofs that the last counters have shown together with errors. They count if no further error follows. */
+    private final Set<Proof> likely = EnumSet.noneOf(Proof.class);
+
+    private Requests done = Requests.NONE;
+    private Requests failed;
+    private Requests settled;
+    private long sinceNanos;
+    private boolean isFull;
+
+    /** @param settled see {@link #settled} */
+    DiskHealth(Requests settled) {
+        this.settled = settled;
+        failed = settled;
+    }
+
+    /** @param heard null if libvirt has reported nothing */
+    void onCounters(DiskCounters now, Heard heard, long nowNanos) {
+        if (!now.done().isAtLeast(done) || !now.failed().isAtLeast(failed)) {
+            forgetFormerProcess();
+        }
+        Set<Proof> given = proofs(now.done().minus(done));
+        Set<Proof> needed = proofs(now.failed().minus(failed));
+        if (heard != null) {
+            needed.add(Proof.ANY_REQUEST); // QEMU counts no failure under the error policy "ignore".
+            isFull = heard.isFull;
+        }
+        if (needed.isEmpty()) {
+            missing.removeAll(given);
+            missing.removeAll(likely);
+        } else {
+            sinceNanos = missing.isEmpty() ? nowNanos : sinceNanos;
+            missing.addAll(needed);
+        }
+        likely.clear();
+        if (heard != null && now.lastRequestNanos() - heard.nanos > 0) {
+            likely.addAll(given);
+        }
+        done = now.done();
+        failed = now.failed();
+        isFull &= isFailing();
+        if (!isFailing() || isFull) {
+            settled = failed;
+        }
+    }
+
+    private void forgetFormerProcess() {
+        done = Requests.NONE;
+        failed = Requests.NONE;
+        settled = Requests.NONE;
+        missing.clear();
+    }
+
+    private static Set<Proof> proofs(Requests requests) {
+        Set<Proof> proofs = EnumSet.noneOf(Proof.class);
+        if (!requests.equals(Requests.NONE)) {
+            proofs.add(Proof.ANY_REQUEST);
+        }
+        if (requests.writes() > 0) {
+            proofs.add(Proof.WRITE);
+        }
+        if (requests.flushes() > 0) {
+            proofs.add(Proof.FLUSH);
+        }
+        return proofs;
+    }
+
+    boolean showsNewFailures(DiskCounters now) {
+        return !now.failed().equals(failed);
+    }
+
+    boolean isFailing() {
+        return !missing.isEmpty();
+    }
+
+    /** Returns the failed requests that are no reason for a restart, because they have passed or the disk was full. */
+    Requests settled() {
+        return settled;
+    }
+
+    DiskError error(long nowNanos) {
+        if (!isFailing() || nowNanos - sinceNanos < LASTING_NANOS) {
+            return DiskError.NONE;
+        }
+        return isFull ? DiskError.FULL : DiskError.LOST;
+    }
+}

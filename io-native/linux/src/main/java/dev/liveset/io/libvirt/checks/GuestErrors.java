@@ -1,0 +1,223 @@
+package dev.liveset.io.libvirt.checks;
+
+import dev.liveset.VmId;
+import dev.liveset.io.libvirt.binding.DiskCounters;
+import dev.liveset.io.libvirt.binding.DiskCounters.Requests;
+import dev.liveset.io.libvirt.checks.DiskHealth.Heard;
+import dev.liveset.recovery.VmSight.DiskError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Follows the I/O errors that guests get, from any type of disk. libvirt's event says when to look, and QEMU's counters
+ * say whether the errors last. QEMU is asked only about a guest that has errors, and once about each guest after events
+ * may have been lost. The public methods never block.
+ */
+public final class GuestErrors {
+    static final long INTERVAL_NANOS = 2_000_000_000L;
+    /** libvirtd logs each question that it refuses. */
+    static final long RETRY_NANOS = 10_000_000_000L;
+
+    /** An error can come before the first listing of its domain. */
+    private static final long UNLISTED_NANOS = 60_000_000_000L;
+
+    /** A QEMU that hangs keeps its question, and one of the connections that the pings of guest agents need too. */
+    private static final int MOST_QUESTIONS = 3;
+
+    /** Returns the counters of the disks whose loss is a reason for a restart, by their aliases. It may block. */
+    public interface Counters {
+        Map<String, DiskCounters> of(VmId vm) throws IOException, InterruptedException;
+    }
+
+    /** A guest that has had errors, or may have had some. */
+    private static final class Guest {
+        /** By QEMU's name for the image. */
+        final Map<String, Heard> heard = new HashMap<>();
+        /** By libvirt's name for the disk. */
+        final Map<String, DiskHealth> disks = new HashMap<>();
+
+        boolean mayHaveMissedErrors;
+        boolean isBeingAsked;
+        long dueNanos;
+
+        Guest(long nowNanos) {
+            dueNanos = nowNanos;
+        }
+
+        boolean isSuspect() {
+            return mayHaveMissedErrors
+                    || !heard.isEmpty()
+                    || disks.values().stream().anyMatch(DiskHealth::isFailing);
+        }
+    }
+
+    private final Counters source;
+    private final Supplier<Optional<Predicate<VmId>>> poolVms;
+    private final SettledErrors settled;
+    private final Executor threads;
+    private final LongSupplier clock;
+    private final Map<VmId, Guest> guests = new HashMap<>();
+    private Set<VmId> here = Set.of();
+    private Set<VmId> running = Set.of();
+    private long session;
+    private int questions;
+
+    /**
+     * @param poolVms tells which VMs are the pool's; empty while that is unknown
+     * @param root the root of libvirtd's file system
+     */
+    public GuestErrors(
+            Counters source,
+            Supplier<Optional<Predicate<VmId>>> poolVms,
+            Path root,
+            Executor threads,
+            LongSupplier clock) {
+        this.poolVms = poolVms;
+        this.source = source;
+        this.threads = threads;
+        this.clock = clock;
+        settled = new SettledErrors(root.resolve("run/libvirt/liveset"));
+    }
+
+    /** Takes libvirt's event. */
+    public synchronized void onError(VmId vm, String node, boolean isFull, long ageNanos) {
+        Guest guest = guest(vm);
+        boolean isFirst = guest.heard.put(node, new Heard(clock.getAsLong() - ageNanos, isFull)) == null;
+        if (isFirst) {
+            askDue(); // Only counters from before the guest's next request can show that request.
+        }
+    }
+
+    /**
+     * @param nowRunning those of the VMs that can make requests
+     * @param eventSession changes whenever events may have been lost
+     */
+    public synchronized void onLook(Set<VmId> nowHere, Set<VmId> nowRunning, long eventSession) {
+        for (VmId vm : List.copyOf(guests.keySet())) {
+            boolean isOverdue = clock.getAsLong() - guests.get(vm).dueNanos >= UNLISTED_NANOS;
+            if (!nowHere.contains(vm) && (here.contains(vm) || isOverdue)) {
+                guests.remove(vm);
+                settled.forget(vm);
+            }
+        }
+        here = nowHere;
+        running = nowRunning;
+        if (eventSession != session) {
+            session = eventSession;
+            here.forEach(vm -> guest(vm).mayHaveMissedErrors = true);
+        }
+        askDue();
+    }
+
+    /** Returns the lasting error of a guest. One that is paused cannot show that its disk works, so it has none. */
+    public synchronized DiskError of(VmId vm) {
+        Guest guest = guests.get(vm);
+        if (guest == null || !running.contains(vm)) {
+            return DiskError.NONE;
+        }
+        DiskError worst = DiskError.NONE;
+        for (DiskHealth disk : guest.disks.values()) {
+            DiskError error = disk.error(clock.getAsLong());
+            if (error == DiskError.LOST || worst == DiskError.NONE) {
+                worst = error;
+            }
+        }
+        return worst;
+    }
+
+    private Guest guest(VmId vm) {
+        return guests.computeIfAbsent(vm, any -> new Guest(clock.getAsLong()));
+    }
+
+    private void askDue() {
+        long nowNanos = clock.getAsLong();
+        List<VmId> due = new ArrayList<>();
+        guests.forEach((vm, guest) -> {
+            if (guest.isSuspect() && !guest.isBeingAsked && nowNanos - guest.dueNanos >= 0 && running.contains(vm)) {
+                due.add(vm);
+            }
+        });
+        Optional<Predicate<VmId>> isInPool = due.isEmpty() ? Optional.empty() : poolVms.get();
+        if (isInPool.isEmpty()) {
+            return;
+        }
+        due.sort(Comparator.comparingLong(vm -> guests.get(vm).dueNanos - nowNanos));
+        for (VmId vm : due) {
+            if (!isInPool.get().test(vm)) {
+                guests.remove(vm);
+            } else if (questions < MOST_QUESTIONS) {
+                begin(vm, guests.get(vm));
+            }
+        }
+    }
+
+    private void begin(VmId vm, Guest guest) {
+        questions++;
+        guest.isBeingAsked = true;
+        Map<String, Heard> heard = Map.copyOf(guest.heard);
+        long askedSession = session;
+        threads.execute(() -> {
+            long pauseNanos = RETRY_NANOS;
+            try {
+                Map<String, DiskCounters> counters = source.of(vm);
+                Map<String, Requests> before = settled.read(vm);
+                Map<String, Requests> after = judge(guest, counters, heard, before, askedSession);
+                pauseNanos = INTERVAL_NANOS;
+                if (!after.equals(before)) {
+                    settled.write(vm, after);
+                }
+            } catch (IOException e) {
+                // The last verdict stands until the next question.
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } finally {
+                end(guest, pauseNanos);
+            }
+        });
+    }
+
+    /** Returns the settled errors of the disks that have any. */
+    private synchronized Map<String, Requests> judge(
+            Guest guest,
+            Map<String, DiskCounters> counters,
+            Map<String, Heard> heard,
+            Map<String, Requests> stored,
+            long askedSession) {
+        heard.forEach(guest.heard::remove); // A later error stays for the next question.
+        guest.mayHaveMissedErrors &= askedSession != session;
+        guest.disks.keySet().retainAll(counters.keySet());
+        Map<String, Requests> settledNow = new HashMap<>();
+        Heard last = heard.values().stream()
+                .max((one, other) -> Long.signum(one.nanos() - other.nanos()))
+                .orElse(null);
+        counters.forEach((alias, now) -> {
+            DiskHealth disk = guest.disks.computeIfAbsent(
+                    alias, any -> new DiskHealth(stored.getOrDefault(alias, Requests.NONE)));
+            // A block job puts a node of its own on top, which only the event names.
+            Heard ofDisk = heard.getOrDefault(now.node(), disk.showsNewFailures(now) ? last : null);
+            disk.onCounters(now, ofDisk, clock.getAsLong());
+            if (!disk.settled().equals(Requests.NONE)) {
+                settledNow.put(alias, disk.settled());
+            }
+        });
+        return settledNow;
+    }
+
+    private synchronized void end(Guest guest, long pauseNanos) {
+        questions--;
+        guest.isBeingAsked = false;
+        guest.dueNanos = clock.getAsLong() + pauseNanos;
+        askDue();
+    }
+}

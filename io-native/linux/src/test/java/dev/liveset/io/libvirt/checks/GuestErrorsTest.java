@@ -1,0 +1,243 @@
+package dev.liveset.io.libvirt.checks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.VmId;
+import dev.liveset.io.libvirt.binding.DiskCounters;
+import dev.liveset.io.libvirt.binding.DiskCounters.Requests;
+import dev.liveset.recovery.VmSight.DiskError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GuestErrorsTest {
+    private static final VmId VM = new VmId(0, 1);
+    private static final String DISK = "virtio-disk0";
+    private static final String NODE = "libvirt-1-format";
+    private static final int READ = 0;
+    private static final int WRITE = 1;
+    private static final int FLUSH = 2;
+
+    @TempDir
+    Path directory;
+
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private long[] done = {50, 50, 50};
+    private long[] failed = new long[3];
+    private long now;
+    private long lastRequest;
+    private long session = 1;
+    private int questions;
+    private boolean isInPool = true;
+    private boolean isPaused;
+    private boolean refuses;
+    private GuestErrors errors;
+
+    private Map<String, DiskCounters> counters(VmId vm) throws IOException {
+        questions++;
+        if (refuses) {
+            throw new IOException("cannot acquire state change lock");
+        }
+        return Map.of(DISK, new DiskCounters(NODE, requests(done), requests(failed), lastRequest));
+    }
+
+    private static Requests requests(long[] counts) {
+        return new Requests(counts[READ], counts[WRITE], counts[FLUSH]);
+    }
+
+    @BeforeEach
+    void boot() throws IOException {
+        Files.createDirectories(directory.resolve("run/libvirt"));
+        startAgent();
+    }
+
+    private void startAgent() {
+        errors = new GuestErrors(this::counters, () -> Optional.of(vm -> isInPool), directory, tasks::add, () -> now);
+        pass(3);
+    }
+
+    private DiskError pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            errors.onLook(Set.of(VM), isPaused ? Set.of() : Set.of(VM), session);
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+            now += 1_000_000_000L;
+        }
+        return errors.of(VM);
+    }
+
+    private void serve(int kind) {
+        done[kind]++;
+        lastRequest = ++now;
+    }
+
+    private void failUnheard(int kind) {
+        failed[kind]++;
+        lastRequest = ++now;
+    }
+
+    private void fail(int kind) {
+        failUnheard(kind);
+        errors.onError(VM, NODE, false, 0);
+    }
+
+    @Test
+    void shouldAskAboutAnIdleGuestOnlyOnce() {
+        assertEquals(DiskError.NONE, pass(300));
+        assertEquals(1, questions);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {READ, WRITE, FLUSH})
+    void shouldReportAGuestThatGivesUpAfterOneError(int kind) {
+        serve(kind);
+        fail(kind);
+        assertEquals(DiskError.NONE, pass(4));
+        assertEquals(DiskError.LOST, pass(100));
+
+        serve(kind);
+        assertEquals(DiskError.NONE, pass(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {READ, WRITE, FLUSH})
+    void shouldSpareAGuestThatRetriesBeforeItIsAskedAndThenIdles(int kind) {
+        fail(kind);
+        serve(kind);
+
+        assertEquals(DiskError.NONE, pass(100));
+        assertEquals(3, questions);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {WRITE, FLUSH})
+    void shouldNotTakeWhatACacheServesForRecovery(int kind) {
+        fail(kind);
+        for (int second = 0; second < 10; second++) {
+            serve(kind - 1);
+            pass(1);
+        }
+        assertEquals(DiskError.LOST, pass(5));
+    }
+
+    @Test
+    void shouldSpareAGuestWhoseRetryOvertakesTheEvent() {
+        failUnheard(READ);
+        serve(READ);
+        errors.onError(VM, NODE, false, 1);
+
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @Test
+    void shouldNotBlameADiskForTheErrorOfAMedium() {
+        errors.onError(VM, "libvirt-2-format", false, 0);
+
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @Test
+    void shouldReportErrorsThatQemuIgnoresAndCountsAsDone() {
+        for (int second = 0; second < 10; second++) {
+            serve(WRITE);
+            errors.onError(VM, NODE, false, 0);
+            pass(1);
+        }
+        assertEquals(DiskError.LOST, errors.of(VM));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NODE, "#block12"})
+    void shouldNeverTakeAFullDiskForALostOne(String node) {
+        failUnheard(WRITE);
+        errors.onError(VM, node, true, 0);
+        assertEquals(DiskError.FULL, pass(100));
+
+        startAgent();
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldFindAnErrorFromWhileNothingListened(boolean isNewAgent) {
+        failUnheard(READ);
+        if (isNewAgent) {
+            startAgent();
+        } else {
+            session++;
+        }
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
+    void shouldTellTheNextAgentOnlyOfErrorsThatHavePassed() {
+        fail(WRITE);
+        pass(10);
+        startAgent();
+        assertEquals(DiskError.LOST, pass(10));
+
+        serve(WRITE);
+        pass(3);
+        startAgent();
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @Test
+    void shouldForgetTheErrorsOfAFormerProcess() {
+        fail(WRITE);
+        pass(10);
+        done = new long[] {3, 0, 0};
+        failed = new long[3];
+
+        assertEquals(DiskError.NONE, pass(3));
+    }
+
+    @Test
+    void shouldKeepAnErrorFromBeforeTheFirstListing() {
+        errors.onLook(Set.of(), Set.of(), session);
+        fail(READ);
+        errors.onLook(Set.of(), Set.of(), session);
+
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
+    void shouldNotCountWhileAnOperatorHasPausedTheGuest() {
+        fail(READ);
+        isPaused = true;
+        assertEquals(DiskError.NONE, pass(100));
+        isPaused = false;
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
+    void shouldAskAgainAfterARefusal() {
+        refuses = true;
+        fail(READ);
+        assertEquals(DiskError.NONE, pass(15));
+        assertEquals(3, questions);
+
+        refuses = false;
+        assertEquals(DiskError.LOST, pass(15));
+    }
+
+    @Test
+    void shouldLeaveADomainOutsideThePoolAlone() {
+        isInPool = false;
+        startAgent();
+        fail(READ);
+
+        assertEquals(DiskError.NONE, pass(10));
+        assertEquals(1, questions);
+    }
+}
