@@ -80,6 +80,12 @@ final class RandomDay {
         PROTECT_WINDOWS
     }
 
+    /** Trouble of the guest on a host that stays up. The pool must deal with it by itself. */
+    enum Mishap {
+        LOST_MOUNT,
+        SLOW_GUEST
+    }
+
     /** Commands are given in a situation, and then the VM's host may lose its power. */
     record Episode(Situation situation, List<Command> commands, boolean endsInPowerCut) {}
 
@@ -133,18 +139,26 @@ final class RandomDay {
         return Chore.values()[Math.floorMod(seed, Chore.values().length)];
     }
 
+    static Mishap mishap(long seed) {
+        return Mishap.values()[Math.floorMod(seed, Mishap.values().length)];
+    }
+
     List<String> story() {
         return story;
     }
 
     /** Returns whether the day did no harm. If it did, or throws, the pair is of no further use. */
-    boolean play(List<Episode> episodes, Chore chore, Trap trap) throws Exception {
+    boolean play(List<Episode> episodes, Mishap mishap, Chore chore, Trap trap) throws Exception {
         protect();
         for (Episode episode : episodes) {
             play(episode);
             if (!harm().isEmpty()) {
                 return false;
             }
+        }
+        suffer(mishap);
+        if (!harm().isEmpty()) {
+            return false;
         }
         perform(chore);
         if (!harm().isEmpty()) {
@@ -241,6 +255,44 @@ final class RandomDay {
             virsh(host, "domjobabort " + name);
         }
         awaitCounting();
+    }
+
+    private void suffer(Mishap mishap) throws Exception {
+        story.add("-- " + mishap);
+        String home = runner().orElse("h1");
+        switch (mishap) {
+            case LOST_MOUNT -> loseMount(home);
+            case SLOW_GUEST -> stopSlowGuest(home);
+        }
+    }
+
+    /** The guest gives up at its first error, so only a new instance can write again. */
+    private void loseMount(String home) throws Exception {
+        passWindow();
+        long boots = boots();
+        pair.replaceMount(home);
+        if (!within(RESTART.multipliedBy(9), () -> boots() > boots)) {
+            losses.add("the guest has lost its disk, and does not write again");
+        }
+    }
+
+    private void stopSlowGuest(String home) throws Exception {
+        long boots = boots();
+        order(home, "vm set " + name + " shutdown-timeout=2s");
+        pair.idle(home, name, log);
+        order(home, "vm stop " + name);
+        await("the timeout has passed", () -> pair.ask(home, "status").text().contains(name + " is being stopped"));
+        pair.wake(home, name);
+        await("the guest has halted", () -> runner().isEmpty() || boots() > boots);
+        if (within(RESTART, () -> boots() > boots)) {
+            losses.add("a stopped VM has written again");
+        }
+        order(home, "vm set " + name + " shutdown-timeout=90s");
+        awaitCounting();
+    }
+
+    private long boots() throws IOException {
+        return WitnessGuest.boots(WitnessGuest.lines(log));
     }
 
     private void perform(Chore chore) throws Exception {

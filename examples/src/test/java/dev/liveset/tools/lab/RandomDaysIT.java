@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Plays {@link RandomDay}s, each after its {@link RandomMigrations}, on two real libvirt daemons. The judge knows nothing of the mirror: there
- * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again,
- * after a chore with no help but the printed advice, and libvirtd may log only the errors that the administrator has seen.
+ * are never two writers, no image is corrupt, and the guest's counter never goes back. The VM must also run again:
+ * by itself after a lost mount, and after a chore with no help but the printed advice, and libvirtd may log only the errors that the administrator has seen.
  *
  * <p>{@code -Dliveset.days=1-200} selects the seeds, and {@code -Dliveset.days.jar=FILE} another build.
  */
@@ -62,6 +62,7 @@ class RandomDaysIT {
     private List<String> play(long seed) throws Exception {
         if (pair == null) {
             pair = new DaemonPair(directory.resolve(Long.toString(seed)), System.getProperty("liveset.days.jar", ""));
+            pair.set("storage-limit = 5s");
             pair.start();
         }
         RandomDay day = new RandomDay(pair, "day" + seed);
@@ -70,7 +71,12 @@ class RandomDaysIT {
         String end = "the day has ended";
         try {
             found.addAll(night.play());
-            if (found.isEmpty() && day.play(RandomDay.draw(seed), RandomDay.chore(seed), RandomDay.trap(seed))) {
+            if (found.isEmpty()
+                    && day.play(
+                            RandomDay.draw(seed),
+                            RandomDay.mishap(seed),
+                            RandomDay.chore(seed),
+                            RandomDay.trap(seed))) {
                 return List.of();
             }
         } catch (DaemonPair.StuckException e) {
