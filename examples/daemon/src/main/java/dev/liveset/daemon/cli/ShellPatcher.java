@@ -8,15 +8,12 @@ import dev.liveset.member.Patcher;
 import dev.liveset.runtime.support.DaemonThreads;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Runs the commands of {@code pool update} on the hosts' machines. */
 final class ShellPatcher implements Patcher {
@@ -48,11 +45,6 @@ final class ShellPatcher implements Patcher {
             id=/run/liveset-update.boot
             test -w /run && { [ -s $id ] || cat /proc/sys/kernel/random/uuid >$id; } && sed 's/^/boot /' $id
             """;
-
-    private static final String GUESTS = "timeout 60 virsh -r -q list --uuid --name 2>/dev/null";
-    private static final Pattern GUEST =
-            Pattern.compile("(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) +(.+)");
-    private static final UUID DOMAIN_0 = new UUID(0, 0);
 
     /** The operator's commands. The two conditions may be null. */
     record Commands(String patch, String rebootBy, String onlyIf, String rebootIf) {}
@@ -157,21 +149,15 @@ final class ShellPatcher implements Patcher {
     /** A machine without libvirt lists nothing. */
     @Override
     public Map<UUID, String> runningGuests(HostView host) throws IOException, InterruptedException {
-        Map<UUID, String> guests = new LinkedHashMap<>();
-        int code = run(host, GUESTS, line -> {
-            Matcher guest = GUEST.matcher(line.strip());
-            if (guest.matches()) {
-                guests.put(UUID.fromString(guest.group(1)), PlainText.of(guest.group(2)));
-            }
-        });
+        GuestListing guests = new GuestListing();
+        int code = run(host, GuestListing.SCRIPT, guests::read);
         if (code > BROKEN) {
             throw new IOException("The connection to " + host.name() + " was lost.");
         } else if (code == TIMED_OUT) {
             throw new IOException(
-                    "libvirt on " + host.name() + " does not say which guests run there. Check its daemon.");
+                    "libvirt or xl on " + host.name() + " does not say which guests run there. Check its daemon.");
         }
-        guests.remove(DOMAIN_0);
-        return guests;
+        return guests.names();
     }
 
     /** Prints what the daemon of a host says. */

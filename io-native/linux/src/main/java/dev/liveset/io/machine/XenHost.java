@@ -12,9 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -116,7 +119,18 @@ public final class XenHost {
     }
 
     private List<Domain> guests() throws IOException, InterruptedException {
-        return DOMAIN.matcher(xl("list", "-v"))
+        return parse(xl("list", "-v"));
+    }
+
+    /** Returns the names of the guests in the output of {@code xl list -v}, which may be that of another host. */
+    public static Map<UUID, String> guestsIn(String listing) {
+        Map<UUID, String> guests = new LinkedHashMap<>();
+        parse(listing).forEach(guest -> guests.put(guest.uuid.uuid(), guest.name));
+        return guests;
+    }
+
+    private static List<Domain> parse(String listing) {
+        return DOMAIN.matcher(listing)
                 .results()
                 .map(line -> new Domain(
                         line.group(1),
