@@ -88,6 +88,7 @@ public enum Refusal {
             "Host %s cannot take a VM now: it is not in the liveset, or its watchdog is not armed."),
     HOST_CORDONED(Reason.WRONG_STATE, "Host %s is cordoned, so it takes no VM; uncordon it first."),
     HOST_UNWELL(Reason.WRONG_STATE, "Host %s takes no VM, because %s."),
+    CUT_OFF(Reason.WRONG_STATE, "VM %s would lose its network, because %s. Repair that, or choose another host."),
     NO_WATCHDOG(
             Reason.WRONG_STATE, "%s, because a host without an armed watchdog takes no VM. Arm the watchdog of %s."),
     HOST_LIVE(Reason.WRONG_STATE, "Host %s is in the liveset, so it is not off."),

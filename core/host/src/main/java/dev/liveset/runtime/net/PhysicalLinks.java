@@ -56,6 +56,11 @@ public final class PhysicalLinks {
         return cabled.isEmpty() ? ways : cabled;
     }
 
+    /** Whether one of these {@link #waysOut} works now. */
+    public boolean works(List<List<String>> ways) {
+        return ways.stream().anyMatch(way -> way.stream().allMatch(this::hasCarrier));
+    }
+
     private void follow(List<String> way, List<List<String>> ways) {
         String last = way.get(way.size() - 1);
         if (leadsToAVm(last)) {
@@ -123,7 +128,7 @@ public final class PhysicalLinks {
     }
 
     /** The carrier of an interface that is down cannot be read, and counts as absent. */
-    public boolean hasCarrier(String name) {
+    private boolean hasCarrier(String name) {
         try {
             return Files.readString(interfaces.resolve(name).resolve("carrier"))
                     .strip()

@@ -164,7 +164,7 @@ final class ProblemChanges {
         }
         return switch (problem.code()) {
             case POOL_LOST_STATEFILE, POOL_LOST_NETWORK, NO_MASTER, HOST_NOT_RESPONDING -> true;
-            case HOST_UNARMED, HOST_DEGRADED, HOST_HYPERVISOR_SILENT ->
+            case HOST_UNARMED, HOST_DEGRADED, HOST_UPLINK_DOWN, HOST_HYPERVISOR_SILENT ->
                 !view.isStale()
                         && problem.host()
                                 .flatMap(view::seenHost)

@@ -10,6 +10,7 @@ import dev.liveset.member.view.SeenPool;
 import dev.liveset.member.view.SeenVm;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.OnMaintenance;
+import dev.liveset.recovery.moves.UplinkNote;
 import dev.liveset.recovery.settings.UpdateNote;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -205,6 +206,9 @@ final class UpdateGuard {
                 .anyMatch(problem -> problem.code() == Problem.Code.HOST_HYPERVISOR_SILENT
                         && problem.host().equals(Optional.of(host.id())))) {
             faults.add(new Fault("has a hypervisor that does not respond", null));
+        }
+        if (UplinkNote.of(view.picture().table().hostAttributes(host.index())).isDown()) {
+            faults.add(new Fault("has a dead uplink", null));
         }
         for (SeenVm vm : view.seenVms()) {
             if (vm.unfitHosts().contains(host)) {

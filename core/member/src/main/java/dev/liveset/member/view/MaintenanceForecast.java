@@ -28,6 +28,7 @@ import dev.liveset.recovery.drain.Holdup;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.moves.Uplinks;
 import dev.liveset.recovery.table.PlacementRules;
 import dev.liveset.recovery.table.PoolTable;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class MaintenanceForecast {
     private final SeenPool view;
     private final PoolPicture picture;
     private final PoolTable table;
+    private final Uplinks uplinks;
     private final SearchingPlanner planner = new SearchingPlanner();
 
     /** The home of each VM that is away from it, by the VM's index. */
@@ -69,6 +71,7 @@ public final class MaintenanceForecast {
         this.view = view;
         picture = view.picture();
         table = picture.table();
+        uplinks = new Uplinks(table::hostAttributes);
         takenOut = picture.intent().draining() | picture.status().excluded();
         PlannerPool.Builder after = picture.forMoves().toBuilder();
         for (SeenVm vm : view.seenVms()) {
@@ -81,7 +84,9 @@ public final class MaintenanceForecast {
             running.set(vm.index(), record.isToRunNow() && planned.host() != NOWHERE);
             if (picture.returnsVms()
                     && picture.hosts().contains(Moves.home(record))
-                    && !Moves.isReturnGivenUp(record)) {
+                    && !Moves.isReturnGivenUp(record)
+                    && !HostSet.contains(
+                            uplinks.worseThan(planned.host(), Uplinks.networksOf(record)), Moves.home(record))) {
                 homes.put(vm.index(), Moves.home(record));
             }
         }
@@ -158,7 +163,8 @@ public final class MaintenanceForecast {
                 vm.claim() == null
                         ? VmMobility.FREE
                         : MobilityNote.of(vm.record(), vm.claim().permit()),
-                picture.movesRunningVms());
+                picture.movesRunningVms(),
+                uplinks.worseThan(host, Uplinks.networksOf(vm.record())));
     }
 
     private boolean isInMaintenance(int host) {

@@ -277,7 +277,8 @@ public final class MoveReasons {
                             ? "End the maintenance of " + name + " when its work is done."
                             : "If " + name + " does not come back by itself, check that machine.");
         }
-        String closed = forecast.get().destinations().whyClosed(home);
+        String closed =
+                forecast.get().destinations().whyClosed(home, forecast.get().evacuee(vm, vm.hostIndex()));
         if (!closed.isEmpty()) {
             return new Cause(
                     Outlook.STUCK, closed, picture.isCordoned(home) ? "Uncordon " + name + "." : "Fix " + name + ".");

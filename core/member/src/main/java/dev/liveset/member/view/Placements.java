@@ -21,6 +21,7 @@ import dev.liveset.member.Problem;
 import dev.liveset.member.RebalancePlan;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.moves.Uplinks;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PlacementRules;
 import dev.liveset.recovery.table.PoolTable;
@@ -188,10 +189,15 @@ public final class Placements {
             }
         }
         List<PoolPicture.Vm> vms = picture.vms();
+        Uplinks uplinks = new Uplinks(picture.table()::hostAttributes);
         for (int vm = 0; vm < vms.size(); vm++) {
             int host = pool.vm(vm).host();
             if (host >= 0 && vms.get(vm).state() != PoolPicture.VmState.RUNS) {
                 movable.set(vm, pool.vm(vm).allowedOn(HostSet.of(host)));
+            } else if (host >= 0) {
+                long cutOff =
+                        uplinks.worseThan(host, Uplinks.networksOf(vms.get(vm).record()));
+                movable.set(vm, PlacementRules.without(cutOff, pool.vm(vm)));
             }
         }
         return Rebalancing.of(movable.build(), preferences, target(), PlannerLimits.QUICK);

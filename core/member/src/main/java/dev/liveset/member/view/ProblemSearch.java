@@ -173,6 +173,7 @@ final class ProblemSearch {
         } else if (host.isLive() && !host.isTakenOut()) {
             silence(host);
             fitness(host);
+            UplinkProblems.of(host, picture).ifPresent(found::add);
         } else if (!host.isTakenOut() || work.of(host) == PlannedWork.Presence.FAILED) {
             found.add(offline(host).about(host.config()));
         } else if (work.of(host) == PlannedWork.Presence.OVERDUE) {

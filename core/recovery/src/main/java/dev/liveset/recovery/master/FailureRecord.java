@@ -29,7 +29,10 @@ final class FailureRecord {
     /** The destinations that an evacuation or rescue has tried in vain. {@link Evacuation} ends these rounds. */
     private final Backoff moves = new Backoff("move", 0, 0);
 
-    private final Backoff[] stored = {restarts, outages, failbacks, moves};
+    /** The hosts that the VM has left for their uplink. The pause begins again whenever one of them is troubled. */
+    private final Backoff uplinks = new Backoff("uplink", 600, 600);
+
+    private final Backoff[] stored = {restarts, outages, failbacks, moves, uplinks};
 
     private Permit noted;
     private long refused;
@@ -83,6 +86,23 @@ final class FailureRecord {
 
         runningNanos = RecoveryView.NEVER;
         restarts.add(host, nowNanos);
+        onOutage(host, nowNanos);
+    }
+
+    void onLeftForUplink(int host, long nowNanos) {
+        onOutage(host, nowNanos);
+        uplinks.add(host, nowNanos);
+    }
+
+    /** @param hosts those on which one of the VM's uplinks is troubled now */
+    void onTroubledUplinks(long hosts, long nowNanos) {
+        long left = hosts & uplinks.hosts();
+        if (left != HostSet.EMPTY) {
+            uplinks.add(HostSet.lowest(left), nowNanos);
+        }
+    }
+
+    private void onOutage(int host, long nowNanos) {
         outages.renew(nowNanos);
         outages.add(host, nowNanos);
     }
@@ -149,6 +169,9 @@ final class FailureRecord {
         if (view.nowNanos - failbacks.pauseEndsNanos() >= FORGET_NANOS) {
             failbacks.clear();
         }
+        if (uplinks.barred(view.nowNanos) == HostSet.EMPTY) {
+            uplinks.clear();
+        }
     }
 
     /** Returns the hosts on which the VM is not restarted, and to which it is not rescued, in this round. */
@@ -162,7 +185,7 @@ final class FailureRecord {
     }
 
     long barredForFailback(long nowNanos) {
-        return barredWhileWorking(nowNanos) | failbacks.barred(nowNanos);
+        return barredWhileWorking(nowNanos) | failbacks.barred(nowNanos) | uplinks.barred(nowNanos);
     }
 
     long failedMoves() {
@@ -191,7 +214,7 @@ final class FailureRecord {
     }
 
     boolean isEmpty() {
-        return !isActive() && noted == null && outages.isEmpty() && failbacks.isEmpty();
+        return !isActive() && noted == null && outages.isEmpty() && failbacks.isEmpty() && uplinks.isEmpty();
     }
 
     /** Records that no host is left to try. A host that has only refused the VM still counts as untried. */

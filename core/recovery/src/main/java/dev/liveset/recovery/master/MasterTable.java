@@ -11,6 +11,7 @@ import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.moves.PowerCut;
+import dev.liveset.recovery.moves.Uplinks;
 import dev.liveset.recovery.regions.AttributeSpace;
 import dev.liveset.recovery.regions.OwnTable;
 import dev.liveset.recovery.regions.VmNote;
@@ -64,6 +65,10 @@ public final class MasterTable {
     private Attributes poolAttributes = Attributes.NONE;
     private final List<Attributes> hostAttributes =
             new ArrayList<>(Collections.nCopies(HostSet.MAX_HOSTS, Attributes.NONE));
+
+    /** What {@link #hostAttributes} say about uplinks, or null if they have changed since. */
+    private Uplinks uplinks;
+
     private long epoch;
     private long sequence;
     private long permits;
@@ -119,6 +124,7 @@ public final class MasterTable {
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             hostAttributes.set(host, newest.hostAttributes(host));
         }
+        uplinks = null;
         hostFailuresToTolerate = newest.hostFailuresToTolerate();
         epoch = newEpoch;
         sequence = newest.sequence() + OwnTable.TENURE_LEAP;
@@ -381,7 +387,27 @@ public final class MasterTable {
     }
 
     void setHostAttributes(int host, Attributes all) {
-        changeIf(!all.equals(hostAttributes.set(host, all)));
+        boolean differs = !all.equals(hostAttributes.set(host, all));
+        uplinks = differs ? null : uplinks;
+        changeIf(differs);
+    }
+
+    Uplinks uplinks() {
+        if (uplinks == null) {
+            uplinks = new Uplinks(hostAttributes::get);
+        }
+        return uplinks;
+    }
+
+    String networksOf(VmRecord record) {
+        return notes(VmNote.NETWORKS).getOrDefault(record.vm(), "");
+    }
+
+    /** Returns the hosts on which the VM would lose a network that it has on its assigned host. */
+    long cutOffHosts(VmRecord record) {
+        return uplinks()
+                .worseThan(
+                        record.assignment() == null ? -1 : record.assignment().host(), networksOf(record));
     }
 
     void forceMaintenance(int host, boolean force) {

@@ -33,6 +33,7 @@ final class MoveScheduler {
     /** Why the pool wants a move. */
     enum Cause {
         EVACUATION,
+        /** A return, a failback or a move to a working uplink. It gives way to an evacuation. */
         RETURN
     }
 
@@ -125,6 +126,11 @@ final class MoveScheduler {
         if (reserved.remove(vm)) {
             waiting.removeIf(request -> request.vm.vm().equals(vm));
         }
+    }
+
+    /** Withdraws the VM's move only if it has this cause. */
+    void withdraw(VmId vm, Cause cause) {
+        waiting.removeIf(request -> request.cause == cause && request.vm.vm().equals(vm) && reserved.remove(vm));
     }
 
     void withdrawAll(Cause cause) {
@@ -246,6 +252,7 @@ final class MoveScheduler {
             if (to < 0
                     || record.move() != null
                     || !model.isTarget(to, view)
+                    || HostSet.contains(table.cutOffHosts(record), to)
                     || !assignmentFacts.isMovable(record, view)) {
                 drop(record, view);
             } else if (hasTurn(record, to)) {
@@ -298,6 +305,7 @@ final class MoveScheduler {
         for (Request request : all) {
             boolean waits = isCurrent(request)
                     && model.isTarget(request.to, view)
+                    && !cutsOff(request)
                     && assignmentFacts.isMovable(request.vm, view);
             if (view.nowNanos - request.earliestNanos < 0) {
                 wake.at(request.earliestNanos);
@@ -322,6 +330,12 @@ final class MoveScheduler {
                 wake.at(view.nowNanos + view.timings.statefileIntervalNanos());
             }
         }
+    }
+
+    /** A VM that would otherwise be down is better off without its network. */
+    private boolean cutsOff(Request request) {
+        boolean mustGo = request.hold == Hold.RESCUE || table.intent().isRebooting(request.from());
+        return !mustGo && HostSet.contains(table.cutOffHosts(request.vm), request.to);
     }
 
     private boolean isCurrent(Request request) {

@@ -6,6 +6,7 @@ import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.moves.PowerCut;
+import dev.liveset.recovery.moves.UplinkNote;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
@@ -30,7 +31,9 @@ public enum VmNote {
     /** The minutes for which automatic rebalancing leaves the VM alone. */
     LEFT_ALONE(AutoMoves.LEFT_ALONE_NOTE),
     /** The hosts from which automatic rebalancing has taken the VM. */
-    DEPARTED(AutoMoves.DEPARTED_NOTE);
+    DEPARTED(AutoMoves.DEPARTED_NOTE),
+    /** The VM's networks whose uplink is troubled on some host. */
+    NETWORKS(UplinkNote.NETWORKS_KEY);
 
     private final String prefix;
 

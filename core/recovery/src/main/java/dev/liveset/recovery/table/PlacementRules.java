@@ -80,6 +80,18 @@ public final class PlacementRules {
         return PlannerHost.of(name, memory).inRack(attributes.get(Attribute.RACK));
     }
 
+    /** Returns a copy of the VM that is not allowed on these hosts. */
+    public static PlannerVm without(long hosts, PlannerVm vm) {
+        if (hosts == HostSet.EMPTY) {
+            return vm;
+        }
+        BitSet allowed = BitSet.valueOf(new long[] {~hosts});
+        if (vm.allowedHosts() != null) {
+            allowed.and(vm.allowedHosts());
+        }
+        return vm.allowedOn(allowed);
+    }
+
     /** Whether the VM is allowed on that other host and fits there, even if the host takes no VMs now. */
     public static boolean hasRoom(PlannerPool pool, int host, PlannerVm vm) {
         return vm.host() != host

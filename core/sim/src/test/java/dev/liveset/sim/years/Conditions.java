@@ -103,7 +103,7 @@ final class Conditions {
                 VM_MOVE_PENDING,
                 VM_MOVE_BLOCKED,
                 VM_MOVE_AWAITS_JOB);
-        pool(moment -> false, VM_UNMIRRORED, VM_HELD, VM_STOP_FAILING);
+        pool(moment -> false, VM_UNMIRRORED, VM_HELD, VM_STOP_FAILING, HOST_UPLINK_DOWN);
     }
 
     private Conditions() {}

@@ -66,7 +66,6 @@ final class Carriers {
     }
 
     private Look read(List<List<String>> ways, long listedNanos, long nowNanos) {
-        boolean works = ways.stream().anyMatch(way -> way.stream().allMatch(links::hasCarrier));
-        return new Look(ways, listedNanos, works, nowNanos);
+        return new Look(ways, listedNanos, links.works(ways), nowNanos);
     }
 }

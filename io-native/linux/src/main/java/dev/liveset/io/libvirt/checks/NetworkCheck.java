@@ -110,8 +110,7 @@ final class NetworkCheck {
         if (!Files.isDirectory(interfaces.resolve(bridge).resolve("bridge"))) {
             return;
         }
-        devices.put(name, List.of(bridge));
-        if (links.waysOut(bridge).isEmpty()) {
+        if (!watch(name, List.of(bridge))) {
             ownerOf(bridge).flatMap(this::whyLocal).ifPresent(this::endsHere);
         }
     }
@@ -119,8 +118,20 @@ final class NetworkCheck {
     /** A card that is handed to one guest may be switched off while it is free, so its carrier says nothing. */
     private void macvtap(String name, String mode, List<String> cards) {
         if (!mode.equals("passthrough") && !mode.equals("hostdev")) {
-            devices.put(name, cards);
+            watch(name, cards);
         }
+    }
+
+    /** Notes the devices that carry a network, and returns whether it has an uplink. */
+    private boolean watch(String name, List<String> carriers) {
+        devices.put(name, carriers);
+        List<List<String>> ways = carriers.stream()
+                .flatMap(device -> links.waysOut(device).stream())
+                .toList();
+        if (!ways.isEmpty() && !links.works(ways)) {
+            add(Effect.RISK, "the uplink of " + name + " is down", "Check the cable, the card and the switch.");
+        }
+        return !ways.isEmpty();
     }
 
     /** Returns the libvirt network that has made the bridge, as {@code default} makes {@code virbr0}. */

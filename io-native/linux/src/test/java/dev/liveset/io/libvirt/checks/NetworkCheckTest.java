@@ -143,6 +143,13 @@ class NetworkCheckTest {
         assertEquals(Map.of(name, true), uplinks(type, source));
         setCarrier("eth1", false);
         assertEquals(Map.of(name, false), uplinks(type, source));
+        List<StartProblem> problems = new NetworkCheck(libvirtd, directory).of(card(type, "<source " + source + "/>"));
+        assertEquals(
+                List.of(StartProblem.Effect.RISK),
+                problems.stream()
+                        .filter(problem -> problem.what().equals("the uplink of " + name + " is down"))
+                        .map(StartProblem::effect)
+                        .toList());
         setCarrier("eth0", true);
         assertEquals(Map.of(name, true), uplinks(type, source));
     }
