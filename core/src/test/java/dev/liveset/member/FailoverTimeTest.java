@@ -90,6 +90,17 @@ class FailoverTimeTest {
     }
 
     @Test
+    void shouldNotRecommendAFasterPresetThatWouldBeTight() {
+        MeasuredTimes times = MeasuredTimes.parse(
+                "times", List.of("statefile-latency 5 1000", "pause 2500 1000", "heartbeat-lateness 5 1000"));
+
+        for (String current : List.of("responsive", "balanced")) {
+            FailoverTime time = FailoverTime.of(config(current, PoolConfig.Policy.XENSERVER));
+            assertEquals(Optional.of(current), time.fastestPreset(times, any -> true));
+        }
+    }
+
+    @Test
     void shouldRecommendOnlyWhatEnoughMeasurementsAllow() {
         assertEquals(Optional.of("fast"), preset(PoolConfig.Policy.XENSERVER, 5, 1000));
         assertEquals(Optional.of("responsive"), preset(PoolConfig.Policy.XENSERVER, 60, 1000));

@@ -15,7 +15,10 @@ public enum Advice {
     BEGIN_ANYWAY("begin the maintenance anyway"),
     REBALANCE("Rebalance the pool"),
     USE_MAJORITY("use the majority policy"),
-    FORCE("force the command, which cuts its power");
+    FORCE("force the command, which cuts its power"),
+    USE_RESPONSIVE("use the timings responsive"),
+    USE_BALANCED("use the timings balanced"),
+    USE_PATIENT("use the timings patient");
 
     private final String words;
 

@@ -4,6 +4,7 @@ import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
+import dev.liveset.internal.DelayLimit;
 import dev.liveset.statefile.StatefileVdi;
 import java.time.Duration;
 import java.util.Comparator;
@@ -152,7 +153,8 @@ public final class FailoverTime {
     /**
      * Returns the name of the fastest {@linkplain TimingPresets preset} that a host's measurements allow. Returns nothing if
      * none does, or if the host has measured too little. Under the majority policy, the storage is expected to stall when a
-     * host fails, so a preset must tolerate as long a stall as {@code balanced}.
+     * host fails, so a preset must tolerate as long a stall as {@code balanced}. A preset that is faster than the pool's timings must also
+     * leave room, so that it does not raise {@link Problem.Code#TIMINGS_TIGHT}.
      *
      * @param isAllowed any further condition, such as the failover time of multipath
      */
@@ -168,9 +170,14 @@ public final class FailoverTime {
                     return isEnough
                             && (policy != PoolConfig.Policy.MAJORITY || outlastsStalls(preset))
                             && measured.against(preset).isEmpty()
+                            && (!isFaster(preset) || DelayLimit.leaveRoom(measured, preset))
                             && isAllowed.test(preset);
                 })
                 .min(Comparator.comparingLong(name -> poolNanos(TimingPresets.named(name))));
+    }
+
+    private boolean isFaster(Timings preset) {
+        return preset.watchdogTimeoutNanos() < timings.watchdogTimeoutNanos();
     }
 
     /** Returns whether the timings suit storage that stalls when a host fails, such as etcd or Ceph. */

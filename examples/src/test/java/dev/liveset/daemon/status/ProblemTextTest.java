@@ -2,12 +2,16 @@ package dev.liveset.daemon.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.liveset.TimingPresets;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.view.HostFailure;
 import dev.liveset.member.view.PaperViews;
+import dev.liveset.sim.SimPools;
+import dev.liveset.sim.SimSettings;
 import dev.liveset.sim.TestPool;
+import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -31,6 +35,18 @@ class ProblemTextTest {
                     .orThrow();
 
             assertEquals("Rebalance the pool: liveset rebalance", toDo(pool, Problem.Code.VM_MISPLACED));
+        }
+    }
+
+    @Test
+    void shouldOfferSlowerTimingsToAHostThatKeepsPausing() {
+        try (TestPool pool = TestPool.of(SimPools.withTimings(1, TimingPresets.responsive()), SimSettings.calm())) {
+            pool.play("5 freeze h1 for 2.5", "75 freeze h1 for 2.5", "145 freeze h1 for 2.5")
+                    .run(Duration.ofSeconds(155));
+
+            assertEquals(
+                    "Check the host's load, or use the timings balanced: liveset ha timings balanced",
+                    toDo(pool, Problem.Code.TIMINGS_TIGHT));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.fencing.Watchdog;
+import dev.liveset.internal.DelayLimit;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Hypervisor;
@@ -23,6 +24,7 @@ import dev.liveset.runtime.support.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -240,6 +242,11 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     /** Returns how long this host's heartbeat writes to the statefile have lately taken. */
     public long usualWriteNanos() {
         return figures.usualWriteNanos();
+    }
+
+    /** Returns the longest delay of each kind since the last call. */
+    public Map<DelayLimit, Long> takeLongestDelays() {
+        return figures.delays().take();
     }
 
     /** Returns the share of that host's recent heartbeats that were lost, or 0 unless the link keeps losing them. */

@@ -40,6 +40,7 @@ public final class Metrics {
     private final DurationCounts heartbeatLateness = new DurationCounts();
     private final DurationCounts pauses = new DurationCounts();
     private final PacketLoss loss = new PacketLoss();
+    private final LongestDelays delays = new LongestDelays();
     /** How long the latest writes of this host's section took. The statefile thread overwrites them in turn. */
     private final AtomicLongArray writeNanos = new AtomicLongArray(5);
 
@@ -85,9 +86,14 @@ public final class Metrics {
         return loss;
     }
 
+    public LongestDelays delays() {
+        return delays;
+    }
+
     /** Records how late the agent handled a tick. */
     public void lateBy(long nanos) {
         pauses.took(nanos);
+        delays.onPause(nanos);
     }
 
     /** Records a peer's heartbeat. The gap between two incarnations of the peer is not counted. */

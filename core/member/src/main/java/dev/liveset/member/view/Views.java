@@ -7,6 +7,7 @@ import dev.liveset.agent.step.HostReport;
 import dev.liveset.agent.step.LivesetReport;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.heartbeat.HeartbeatChannel;
+import dev.liveset.internal.DelayLimit;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
 import dev.liveset.member.FailoverTime;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -242,6 +244,9 @@ public final class Views {
             MeasuredProblems.network(agent.pool(), status.host(), status.liveset(), agent.host()::lostPercent)
                     .ifPresent(found::add);
         }
+        if (agent != null) {
+            tightTimings(agent, status != null, found).ifPresent(found::add);
+        }
         if (status != null && settings.keyring().isMissing()) {
             found.add(Finding.of(
                     Problem.Code.NO_KEY,
@@ -261,6 +266,13 @@ public final class Views {
             }
         }
         return found;
+    }
+
+    /** The delays of a host that is still starting do not count, because no limit applies to it. */
+    private Optional<Problem> tightTimings(RunningAgent agent, boolean isOnline, List<Problem> found) {
+        Map<DelayLimit, Long> delays = agent.host().takeLongestDelays();
+        int self = agent.pool().indexOf(supervisor.self());
+        return measured.timings(world.nanoTime(), agent.pool(), self, isOnline ? delays : Map.of(), found);
     }
 
     /** Returns a picture with the manifests that were last read. */
