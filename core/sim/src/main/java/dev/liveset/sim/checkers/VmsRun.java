@@ -3,7 +3,6 @@ package dev.liveset.sim.checkers;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.moves.PowerCut;
 import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.sim.world.Exemption;
 import dev.liveset.sim.world.SimGuests;
@@ -55,7 +54,7 @@ public final class VmsRun {
     /** A stop that is not forced stands until the guest halts. */
     private boolean awaitsItsGuest(VmRecord vm) {
         return !vm.desiredRunning()
-                && vm.attributes().get(PowerCut.FORCED).isEmpty()
+                && vm.attributes().get("forced").isEmpty()
                 && pool.hosts().stream()
                         .anyMatch(host ->
                                 host.hypervisor().runs(vm.vm()) && pool.guests().staysUp(vm.vm(), host));
