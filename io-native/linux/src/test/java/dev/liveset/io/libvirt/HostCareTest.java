@@ -99,11 +99,34 @@ class HostCareTest {
         assertEquals(1, prepare(vm));
     }
 
-    /** Calls the hook as libvirt does before a start, with its paths below the root. */
+    @Test
+    @Tag("slow")
+    void shouldRefuseToReceiveATpmOnAFileSystemThatLibvirtDoesNotKnowWhateverItsVersion() throws Exception {
+        StartHook hook = new StartHook(new LibvirtPaths(root, "qemu:///system"));
+        VmId vm = new VmId(1, 2);
+        String tpm = "\n      <backend type='emulator'/>";
+        care(true).setUp();
+        hook.guard(Set.of(vm));
+        write("etc/libvirt/liveset-tpm-migrates", "", "rw-------");
+
+        hook.barTpm(vm, true);
+        assertEquals(1, call("migrate", vm, tpm));
+        assertEquals(0, call("migrate", vm, ""));
+
+        hook.barTpm(vm, false);
+        assertEquals(0, call("migrate", vm, tpm));
+    }
+
     private int prepare(VmId vm) throws Exception {
+        return call("prepare", vm, "");
+    }
+
+    /** Calls the hook as libvirt does, with its paths below the root. */
+    private int call(String operation, VmId vm, String devices) throws Exception {
         String script = Files.readString(root.resolve(HOOK)).replaceAll("/(var|run|etc)/", root + "$0");
-        Path xml = Files.writeString(root.resolve("domain.xml"), "<domain><uuid>" + vm + "</uuid></domain>");
-        return new ProcessBuilder("sh", "-c", script, "hook", "db", "prepare")
+        Path xml = Files.writeString(
+                root.resolve("domain.xml"), "<domain><uuid>" + vm + "</uuid>" + devices + "</domain>");
+        return new ProcessBuilder("sh", "-c", script, "hook", "db", operation)
                 .redirectInput(xml.toFile())
                 .start()
                 .waitFor();
