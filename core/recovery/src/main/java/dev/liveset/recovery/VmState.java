@@ -32,7 +32,12 @@ public enum VmState {
     /** The VM was suspended to disk. Booting it from its disks would lose the saved state. */
     SAVED,
     /** The VM is not on this host, and the hypervisor does not know why. */
-    GONE;
+    GONE,
+    /**
+     * The guest has ended a run that was set up to end at its first reboot, as an installer's is. Liveset treats that like
+     * {@link #HALTED}, but reports no crash when it starts the VM again.
+     */
+    REBOOTED;
 
     /** Returns whether a VM in this state is present on the host and may be using its disks. */
     public boolean isHere() {

@@ -113,6 +113,10 @@ final class Presence {
         return ending != null && ending != VmState.GONE && ending != VmState.MIGRATED;
     }
 
+    boolean wasEndedByGuest() {
+        return ending == VmState.HALTED || ending == VmState.REBOOTED;
+    }
+
     VmState ending() {
         return ending;
     }

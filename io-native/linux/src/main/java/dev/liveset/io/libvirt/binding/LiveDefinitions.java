@@ -1,6 +1,8 @@
 package dev.liveset.io.libvirt.binding;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.VmSight;
+import dev.liveset.recovery.VmState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +17,8 @@ public final class LiveDefinitions {
 
     private final LibvirtLinks libvirtd;
     private final Map<VmId, Reading> readings = new ConcurrentHashMap<>();
+    /** The VMs whose last run that was read ends when its guest reboots, as virt-install arranges for the first one. */
+    private final Set<VmId> endingAtReboot = ConcurrentHashMap.newKeySet();
 
     public LiveDefinitions(LibvirtLinks libvirtd) {
         this.libvirtd = libvirtd;
@@ -26,9 +30,24 @@ public final class LiveDefinitions {
         return libvirtd.inspect(connection -> {
             forget(vm);
             Optional<String> xml = Domains.xml(connection, vm);
-            xml.ifPresent(text -> readings.put(vm, new Reading(text, System.nanoTime())));
+            xml.ifPresent(text -> remember(vm, text));
             return xml;
         });
+    }
+
+    private void remember(VmId vm, String xml) {
+        readings.put(vm, new Reading(xml, System.nanoTime()));
+        if (xml.contains("\n  <on_reboot>destroy</on_reboot>")) {
+            endingAtReboot.add(vm);
+        } else {
+            endingAtReboot.remove(vm);
+        }
+    }
+
+    /** libvirt reports a reboot that ends the run as a shutdown by the guest, so only the run's definition can tell. */
+    public VmSight explain(VmSight end) {
+        boolean mayHaveRebooted = end.state() == VmState.HALTED && endingAtReboot.contains(end.vm());
+        return mayHaveRebooted ? new VmSight(end.vm(), VmState.REBOOTED, end.words()) : end;
     }
 
     /** Returns the last reading, and asks libvirtd only if there is no recent one. */
