@@ -80,6 +80,7 @@ install_for() {
             install_optional bindfs bindfs
             install_optional ganesha.nfsd nfs-ganesha nfs-ganesha-vfs
             install_optional virt-install virtinst
+            install_optional xorriso xorriso
             install_optional pgrep procps
             install_optional ipmi_sim fence-agents openipmi ipmitool
             ;;

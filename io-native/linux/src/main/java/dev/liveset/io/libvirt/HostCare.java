@@ -93,9 +93,11 @@ final class HostCare {
         }
     }
 
-    /** Asks for a new probe, because a policy can change while libvirtd runs. */
-    synchronized void onHookFailed() {
-        proof = proof == Proof.DONE ? Proof.DUE : proof;
+    /** Asks for a new probe if a hook has failed, because a policy can change while libvirtd runs. */
+    synchronized void onStartFailed(IOException e) {
+        if (proof == Proof.DONE && e.getCause() instanceof LibvirtException refusal && refusal.isOfHook()) {
+            proof = Proof.DUE;
+        }
     }
 
     /** Writes the hook if necessary, and returns whether the caller must {@link #probe} it. */
