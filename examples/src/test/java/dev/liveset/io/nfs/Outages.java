@@ -85,11 +85,15 @@ final class Outages {
         Story.await("the end of the lease", () -> story.serversView("info").contains("status: courtesy"));
         long outageNanos = TimeUnit.SECONDS.toNanos(NfsLocksGuest.LEASE_SECONDS) * 4 / 3;
         Story.await("the end of the outage", () -> System.nanoTime() - cutNanos > outageNanos);
+        System.out.println(story.name + ": the peer returns; the home has " + story.delegations());
         story.peer.reconnect();
         work.get();
         peersWork.call();
+        System.out.println(story.name + ": the home returns");
         story.home.reconnect();
-        return write.get().equals("written") ? guest.write() : write.get();
+        String first = write.get();
+        System.out.println(story.name + ": the write that has hung says: " + first);
+        return first.equals("written") ? guest.write() : first;
     }
 
     private static void edit(Path share, String host) throws IOException {

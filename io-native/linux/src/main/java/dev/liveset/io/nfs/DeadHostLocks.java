@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,6 +34,11 @@ final class DeadHostLocks {
      * Linux server nothing else protects it, so this must never grow.
      */
     private static final int DEADLINE_MILLIS = 1_000;
+
+    private static final int FRESH_MILLIS = 20;
+
+    /** The last one may be older, so that a slow server or host still gets its report through. */
+    private static final int LOOKS = 5;
 
     /** An attempt also fails if another survivor's calls cross it, or the server is slow for a moment. */
     static final int ATTEMPTS = 10;
@@ -137,19 +143,36 @@ final class DeadHostLocks {
             requireUnique(dead, incarnation, witnesses);
             try (NfsConnection server = new NfsConnection(dead)) {
                 byte[] id = server.introduce(DEADLINE_MILLIS);
-                long askedNanos = clock.getAsLong();
-                if (!witness.isLocked()) {
+                OptionalLong ageMillis = lookLast(witness, incarnation);
+                if (ageMillis.isEmpty()) {
                     return;
                 }
-                boolean isDead = resetIncarnations.get().contains(incarnation);
-                long leftMillis = DEADLINE_MILLIS - TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - askedNanos);
-                if (!isDead || leftMillis < DEADLINE_MILLIS / 2) {
-                    throw new IOException("that host may have booted meanwhile");
-                }
+                long leftMillis = DEADLINE_MILLIS - ageMillis.getAsLong();
                 var unused = server.confirm(id, (int) leftMillis);
             }
             if (witness.isLocked()) {
                 throw new IOException("the server does not know the client name '" + dead.name() + "'");
+            }
+        }
+    }
+
+    /**
+     * Returns how long ago the witness was last known to be locked, or empty if it is not. A look that a pause has made
+     * old is repeated, because a program can lock a file within moments of a mount.
+     */
+    private OptionalLong lookLast(SharedFile witness, String incarnation) throws IOException {
+        for (int look = 1; ; look++) {
+            long askedNanos = clock.getAsLong();
+            if (!witness.isLocked()) {
+                return OptionalLong.empty();
+            }
+            boolean isDead = resetIncarnations.get().contains(incarnation);
+            long ageMillis = TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - askedNanos);
+            if (!isDead || ageMillis > DEADLINE_MILLIS / 2) {
+                throw new IOException("that host may have booted meanwhile");
+            }
+            if (ageMillis <= FRESH_MILLIS || look == LOOKS) {
+                return OptionalLong.of(ageMillis);
             }
         }
     }

@@ -46,6 +46,8 @@ final class DeadHostStories {
     private final AtomicLong clock = new AtomicLong();
     private final DeadHostLocks locks;
 
+    private Step afterFirstLook = () -> {};
+    private int readings;
     private volatile List<String> reset;
     private volatile boolean isServerSilent;
     private volatile boolean isRefused;
@@ -68,8 +70,20 @@ final class DeadHostStories {
         assertFalse(survivorsMount.lock(image));
         reset = List.of(name + ".1");
         locks = new DeadHostLocks(
-                survivor.root(), witness.getParent(), () -> reset, warnings::add, () -> clock.addAndGet(nanosPerLook));
+                survivor.root(), witness.getParent(), () -> reset, warnings::add, this::readClock);
         new Thread(this::relay).start();
+    }
+
+    /** A report reads the clock before and after each look at the witness. */
+    private long readClock() {
+        try {
+            if (++readings == 2) {
+                afterFirstLook.run();
+            }
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+        return clock.addAndGet(nanosPerLook);
     }
 
     private void publish(String host) throws IOException {
@@ -124,6 +138,19 @@ final class DeadHostStories {
         DeadHostStories paused = new DeadHostStories(work, "paused");
         paused.nanosPerLook = 600_000_000;
         paused.waitsForTheLease("may have booted meanwhile");
+
+        DeadHostStories slow = new DeadHostStories(work, "slow");
+        slow.nanosPerLook = 100_000_000;
+        slow.releasesTheLocksOfADeadHost();
+
+        DeadHostStories overtaken = new DeadHostStories(work, "overtaken");
+        overtaken.nanosPerLook = 100_000_000;
+        overtaken.afterFirstLook = () -> {
+            overtaken.beginMount();
+            overtaken.endMount();
+        };
+        overtaken.report();
+        assertEquals(MESSAGES / 2, overtaken.messages.get(), "the second call was sent after a pause");
 
         DeadHostStories refused = new DeadHostStories(work, "refused");
         refused.isRefused = true;
