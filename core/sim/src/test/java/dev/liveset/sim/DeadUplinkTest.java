@@ -358,6 +358,42 @@ class DeadUplinkTest {
     }
 
     @Test
+    void aVmWaitsForRoomOnTheOtherHost() {
+        start(2);
+        UUID red = pool.startVm("red", "h2");
+        pool.await(operations().admissionControl(false)).orThrow();
+        UUID last = null;
+        for (int i = 0; i < 4; i++) {
+            last = pool.startVm("blue" + i, "h1");
+        }
+        unplug("h2 red");
+        run(90);
+        assertEquals(List.of(), migrations);
+
+        pool.await(operations().stop(last).done()).orThrow();
+        run(25);
+
+        assertEquals("h1", hostOf(red));
+    }
+
+    @Test
+    void aVmReturnsAfterAMaintenanceOnlyOnceItsHomeHasItsUplink() {
+        start(2);
+        UUID red = pool.startVm("red", "h2");
+        pool.await(operations().returnVms(true)).orThrow();
+        pool.await(operations().beginMaintenance(id("h2"))).orThrow();
+        pool.await(operations().awaitMaintenance(id("h2"))).orThrow();
+        unplugged.add("h2 red");
+        pool.await(operations().endMaintenance(id("h2"))).orThrow();
+        run(50);
+        assertEquals(List.of("red h1"), migrations);
+
+        unplugged.clear();
+
+        pool.runUntil(() -> hostOf(red).equals("h2"), Duration.ofMinutes(2));
+    }
+
+    @Test
     void theNextMasterGoesOn() {
         start(3);
         String master = view().master().orElseThrow().name();

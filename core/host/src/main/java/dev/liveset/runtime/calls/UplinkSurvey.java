@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Tells the master about this host's {@linkplain VmDefinition#uplinks uplinks} (RECOVERY.md, "A dead uplink"). It sends
- * nothing while all uplinks of the pool work.
+ * Tells the master about this host's {@linkplain VmDefinition#uplinks uplinks} (RECOVERY.md, "A dead uplink"). While
+ * all uplinks of the pool work, it only says once that it watches them.
  */
 final class UplinkSurvey {
     /** A master of an older release refuses every report. */
@@ -129,7 +129,7 @@ final class UplinkSurvey {
 
     /** Sends what the table does not show yet. */
     void report(PoolStatus status, long now) {
-        Attributes stored = status.table().hostAttributes(status.host());
+        String stored = status.table().hostAttributes(status.host()).get(UplinkNote.KEY);
         if (histories == null || (histories.isEmpty() && stored.isEmpty()) || !mayReport(now)) {
             return;
         }
@@ -137,7 +137,7 @@ final class UplinkSurvey {
         Map<String, State> wanted = new HashMap<>(own.states());
         wanted.entrySet().removeIf(one -> one.getValue() == State.UP && !isAskedAbout(one.getKey(), pool, status));
         String note = new UplinkNote(wanted, own.names()).format();
-        if (!note.equals(stored.get(UplinkNote.KEY))) {
+        if (!note.equals(stored)) {
             pending.add(
                     commands.apply(PoolCommand.editHost(status.host(), new Attributes(UplinkNote.KEY + "=" + note))));
         } else if (own.hasTrouble()) {

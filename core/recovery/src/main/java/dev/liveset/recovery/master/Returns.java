@@ -191,6 +191,7 @@ final class Returns {
             return false;
         }
         return model.isToReturn(record, view)
+                && !homes.awaitsUplinkReport(table.homeOf(record), view)
                 && record.move() == null
                 && !scheduler.isWaiting(record.vm())
                 && record.hold() == VmRecord.Hold.NONE

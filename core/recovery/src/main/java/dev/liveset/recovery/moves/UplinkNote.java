@@ -61,11 +61,9 @@ public record UplinkNote(Map<String, State> states, String names) {
         return new UplinkNote(states, fields[all.length].replace("+", ", "));
     }
 
-    /** Returns the text of the note. Of too many networks, those that are up are left out first. */
+    /** Returns the text of the note. It is never empty, and so shows that the host watches uplinks. Of too many
+     * networks, those that are up are left out first. */
     public String format() {
-        if (states.isEmpty()) {
-            return "";
-        }
         StringJoiner note = new StringJoiner(",");
         int room = MOST_NETWORKS;
         for (State state : State.values()) {
