@@ -69,8 +69,7 @@ final class DeadHostStories {
         assertTrue(dead.lock(image) && dead.lock(shared.relativize(witness).toString()));
         assertFalse(survivorsMount.lock(image));
         reset = List.of(name + ".1");
-        locks = new DeadHostLocks(
-                survivor.root(), witness.getParent(), () -> reset, warnings::add, this::readClock);
+        locks = new DeadHostLocks(survivor.root(), witness.getParent(), () -> reset, warnings::add, this::readClock);
         new Thread(this::relay).start();
     }
 
