@@ -76,7 +76,7 @@ class TlsMigrationIT extends OperatorStory {
         assertHas(state, "tls-creds: 'objlibvirt_migrate_tls0'");
         assertTrue(state.lines().filter(line -> line.contains(":49152")).count() >= 3, state);
         pair.attempt("h1", "virsh migrate-setspeed moved 1000");
-        order("--wait vm migrate moved h2");
+        await("it has arrived", () -> order("vm list").matches("(?s).*moved +running[^\n]* h2.*"));
         order("--wait vm migrate moved h1");
         assertCountsOn("moved");
     }

@@ -134,6 +134,15 @@ public final class PoolEditions {
         return words[host];
     }
 
+    /** Returns the highest number of an edition that is decided, or that a late write could still decide. */
+    long highestNumber() {
+        long highest = number(newest(HostSet.EMPTY));
+        for (ConfigRecord word : words) {
+            highest = Math.max(highest, word == null ? 0 : number(word.next()));
+        }
+        return highest;
+    }
+
     /** Returns whether all hosts that have ever written to this disk recorded the same configuration version. */
     public boolean areSame() {
         PoolConfig newest = newest(HostSet.EMPTY);

@@ -63,16 +63,12 @@ public final class PoolUndo {
             throw invalid("The pool still has its original configuration; there is no change to undo.");
         }
         PoolConfig before = null;
-        long highest = number;
         long holders = HostSet.EMPTY;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             ConfigRecord word = found.word(host);
             if (word != null && word.held().edition().number() == number) {
                 holders = HostSet.with(holders, host);
                 before = word.before() == null ? before : word.before();
-            }
-            if (word != null && word.next() != null) {
-                highest = Math.max(highest, word.next().edition().number());
             }
         }
         if (holders == HostSet.EMPTY) {
@@ -82,7 +78,7 @@ public final class PoolUndo {
         Edition atRest = new Edition(0, 0, 0, null, false, last.edition().statefile(), null);
         PoolConfig restored = (before == null ? reconstruct(last, given) : before).withEdition(atRest);
         check(last, restored, holders, before == null);
-        return restored.withEdition(atRest.following(last, highest + 1));
+        return restored.withEdition(atRest.following(last, found.highestNumber() + 1));
     }
 
     private static void check(PoolConfig last, PoolConfig restored, long holders, boolean isReconstructed) {

@@ -178,7 +178,8 @@ public final class NetworkSockets {
                 "The heartbeat address " + own.getAddress().getHostAddress() + " port " + own.getPort()
                         + " cannot be used ("
                         + Objects.requireNonNullElse(cause.getMessage(), "this machine has no IPv6")
-                        + "); give this host an address of its own and a free port.",
+                        + "); give this host an address of its own and a free port. If all hosts have moved to"
+                        + " other addresses, readdress the pool.",
                 cause);
     }
 

@@ -3,6 +3,7 @@ package dev.liveset.daemon.cli;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.setup.PoolCreateCommand;
 import dev.liveset.daemon.setup.PoolJoinCommand;
+import dev.liveset.daemon.setup.PoolReaddressCommand;
 import dev.liveset.daemon.setup.PoolTokenCommand;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
             PoolJoinCommand.class,
             PoolTokenCommand.class,
             PoolKeyCommand.class,
+            PoolReaddressCommand.class,
             PoolUpdateCommand.class
         })
 public final class PoolSwitchCommand implements Callable<Integer> {
@@ -58,7 +60,8 @@ public final class PoolSwitchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (position == null) {
             throw new ParameterException(
-                    spec.commandLine(), "Missing subcommand: create, join, token, change-key, update, off or on.");
+                    spec.commandLine(),
+                    "Missing subcommand: create, join, token, change-key, readdress, update, off or on.");
         }
         if (position == Position.OFF) {
             return host.ask("pool", "off");
