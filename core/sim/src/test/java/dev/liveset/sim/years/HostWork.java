@@ -166,10 +166,11 @@ record HostWork(TestPool kit, Site site, Judge judge, Operator operator) {
         operator.within(60, () -> risksOf(host).isEmpty());
         RestartRisk lateWrite =
                 new RestartRisk(Refusal.WRITE_MAY_LAND.of(host.name()).sentence(), false);
-        while (risksOf(host).equals(List.of(lateWrite)) && mayWriteStillLand(host)) {
-            operator.pass(1);
-        }
         List<RestartRisk> risks = risksOf(host);
+        while (risks.equals(List.of(lateWrite)) && mayWriteStillLand(host)) {
+            operator.pass(1);
+            risks = risksOf(host);
+        }
         judge.require(risks.isEmpty(), Kind.NEEDLESS_REFUSAL, "upgrade", risks);
     }
 
