@@ -47,7 +47,7 @@ class VmLifeIT extends OperatorStory {
         pair.type("h1", create.get(2).replace(" --noautoconsole", " --noautoconsole --autostart"));
 
         assertRebootsWithoutAlarm("h1", "installed");
-        assertFalse(pair.type("h1", "virsh domblklist installed").contains("debian.iso"));
+        assertFalse(pair.type("h1", "virsh dumpxml installed").contains("<boot dev='cdrom'"));
         assertFalse(order("--all why installed").contains("autostart"));
         String run = run("h1", "installed");
         order("--wait --force vm restart installed");
@@ -64,7 +64,8 @@ class VmLifeIT extends OperatorStory {
         assumeTrue(Files.exists(Path.of("/usr/bin/virt-install")), "needs virtinst");
         assumeTrue(Files.exists(Path.of("/usr/bin/xorriso")), "needs xorriso");
         assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
-        pair.type("h1", "ip link show br0 || ip link add br0 up type bridge");
+        // SPICE listens on IPv4 only if the machine has such an address.
+        pair.type("h1", "ip link show br0 || ip link add br0 up type bridge; ip address replace 192.0.2.1/24 dev br0");
         for (String host : LibvirtPair.NAMES) {
             pair.type(host, "test -e /sys/class/net/br0 || mount -t sysfs none /sys");
             pair.type(host, "mkdir -p /var/lib/libvirt/boot"); // As libvirt's package does.
