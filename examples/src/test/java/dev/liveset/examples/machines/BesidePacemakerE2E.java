@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. Each round cuts
- * the power of the master, and then of another host. Each cut adds a line to {@link #RESULTS}, which
+ * Measures failovers of Liveset and of Pacemaker on the same machines, both on defaults and both tuned. The
+ * defaults run on a block device, and on an {@linkplain NfsImage NFS server}. Each round cuts the power of the
+ * master, and then of another host. Each cut adds a line to {@link #RESULTS}, which
  * {@code benchmarks/failover.sh} sums up.
  */
 @Tag("release")
@@ -53,27 +54,41 @@ class BesidePacemakerE2E {
 
     @Test
     void shouldFailOverWithDefaultLiveset() throws Exception {
-        measureLiveset("default", "timings = " + TIMINGS + "\n");
+        measureLiveset("default", MachineImage.make(), "timings = " + TIMINGS + "\n");
     }
 
     @Test
     void shouldFailOverWithDefaultPacemaker() throws Exception {
-        measurePacemaker("default", "", 5);
+        measurePacemaker("default", defaultPacemaker());
+    }
+
+    @Test
+    void shouldFailOverWithDefaultLivesetOnNfs() throws Exception {
+        measureLiveset("nfs", new NfsImage(MachineImage.make()), "timings = " + TIMINGS + "\n");
+    }
+
+    @Test
+    void shouldFailOverWithDefaultPacemakerOnNfs() throws Exception {
+        measurePacemaker("nfs", new NfsImage(defaultPacemaker()));
     }
 
     @Test
     void shouldFailOverWithTunedLiveset() throws Exception {
-        measureLiveset("tuned", TUNED_TIMINGS);
+        measureLiveset("tuned", MachineImage.make(), TUNED_TIMINGS);
     }
 
     /** The manuals name no practical minimum, so both timeouts are those of {@code fast}, rounded down. */
     @Test
     void shouldFailOverWithTunedPacemaker() throws Exception {
-        measurePacemaker("tuned", "token: 1000\ntoken_coefficient: 0", 3);
+        measurePacemaker("tuned", new PacemakerImage(MachineImage.make(), "token: 1000\ntoken_coefficient: 0", 3));
     }
 
-    private static void measureLiveset(String setup, String timings) throws Exception {
-        try (MachinePool pool = MachinePool.of(MachineImage.make(), "Liveset-" + setup, 3, timings)) {
+    private static PacemakerImage defaultPacemaker() throws Exception {
+        return new PacemakerImage(MachineImage.make(), "", 5);
+    }
+
+    private static void measureLiveset(String setup, HostImage image, String timings) throws Exception {
+        try (MachinePool pool = MachinePool.of(image, "Liveset-" + setup, 3, timings)) {
             pool.start();
             pool.machines().forEach(pool::startVmOf);
             measure("Liveset " + setup, pool, () -> {
@@ -83,8 +98,7 @@ class BesidePacemakerE2E {
         }
     }
 
-    private static void measurePacemaker(String setup, String totem, int watchdogSeconds) throws Exception {
-        PacemakerImage image = new PacemakerImage(MachineImage.make(), totem, watchdogSeconds);
+    private static void measurePacemaker(String setup, HostImage image) throws Exception {
         try (MachinePool pool = MachinePool.of(image, "Pacemaker-" + setup, 3, MachinePool.SHORT_TIMINGS)) {
             measure("Pacemaker " + setup, pool, () -> settlePacemaker(pool));
         }

@@ -29,6 +29,7 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
     /** Kernel features that only cost an emulator time. With random addresses, it translates each program again. */
     private static final String THRIFT = "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests audit=0";
 
+    private static final String USR_DEVICE = "virtio-blk-pci,drive=usr,serial=usr";
     private static final String README = "readme";
     private static final int NFS_SERVER = 9;
 
@@ -69,12 +70,10 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
 
     /** Returns the same host with Xen, and with a directory that all hosts share. Its watchdog is Xen's own. */
     MachineHardware withXen(Path shared, boolean hasNestedPaging) {
-        List<String> more = new ArrayList<>(devices);
+        List<String> more = new ArrayList<>(withUsr(XenImage.USR).devices);
         if (hasNestedPaging) {
             more.addAll(List.of("-cpu", CPU + ",+npt")); // The last -cpu counts.
         }
-        disk(more, "usr", XenImage.USR, "read-only=on");
-        more.addAll(words("-device virtio-blk-pci,drive=usr,serial=usr"));
         more.addAll(List.of("-fsdev", "local,id=shared,security_model=none,path=" + shared));
         more.addAll(words("-device virtio-9p-pci,fsdev=shared,mount_tag=shared"));
         return new MachineHardware(directory, number, XEN_MEMORY_MIB, XEN, more);
@@ -82,10 +81,25 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
 
     /** Returns the same host with Pacemaker in place of Liveset. Corosync locks a lot of memory. */
     MachineHardware withPacemaker(Path usr) {
+        return new MachineHardware(directory, number, 2 * HOST_MEMORY_MIB, "pacemaker", withUsr(usr).devices);
+    }
+
+    /** Returns the same host with a disk that has Debian's programs, unless it has one already. */
+    MachineHardware withUsr(Path usr) {
+        if (devices.contains(USR_DEVICE)) {
+            return this;
+        }
         List<String> more = new ArrayList<>(devices);
         disk(more, "usr", usr, "read-only=on");
-        more.addAll(words("-device virtio-blk-pci,drive=usr,serial=usr"));
-        return new MachineHardware(directory, number, 2 * HOST_MEMORY_MIB, "pacemaker", more);
+        more.addAll(List.of("-device", USR_DEVICE));
+        return new MachineHardware(directory, number, memoryMib, task, more);
+    }
+
+    /** Returns the same host with a second card, for the NFS server. */
+    MachineHardware withStorageCard(int port) {
+        List<String> more = new ArrayList<>(devices);
+        more.addAll(card(STORAGE_CARD, 1, number, port));
+        return new MachineHardware(directory, number, 2 * HOST_MEMORY_MIB, task, more);
     }
 
     /** A host without a pool, which only runs the watchdog's fire drill. */
@@ -114,7 +128,7 @@ record MachineHardware(Path directory, int number, int memoryMib, String task, L
     }
 
     boolean isOnNfs() {
-        return task.equals(README);
+        return devices.stream().anyMatch(device -> device.contains("id=" + STORAGE_CARD));
     }
 
     Path file(String ending) {

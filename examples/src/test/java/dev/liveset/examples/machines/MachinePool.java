@@ -115,7 +115,7 @@ final class MachinePool implements AutoCloseable {
         }
     }
 
-    private static void format(Path poolFile) throws Exception {
+    static void format(Path poolFile) throws Exception {
         Process format = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-jar",

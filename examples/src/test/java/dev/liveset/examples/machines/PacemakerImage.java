@@ -13,7 +13,8 @@ import java.nio.file.Path;
  * @param watchdogSeconds SBD's watchdog timeout
  */
 record PacemakerImage(MachineImage linux, String totem, int watchdogSeconds) implements HostImage {
-    private static final Path USR = Path.of("../io-native/target/pacemaker/usr.img");
+    /** Also has qemu-io. */
+    static final Path USR = Path.of("../io-native/target/pacemaker/usr.img");
 
     /** Skips the test if that disk is missing. */
     static void assumeDisk() {

@@ -44,7 +44,7 @@ record ReadmeImage(MachineImage linux, Path files, String classPath, Path archiv
     @Override
     public void writeInitrd(Path initrd, String poolFile) throws Exception {
         Path root = Files.createDirectories(initrd.resolveSibling("root"));
-        for (String script : List.of("readme", "nfs-server", "nfs-export")) {
+        for (String script : List.of("readme", "nfs-server", "nfs-export", "nfs-client")) {
             Files.copy(MachineImage.SOURCES.resolve(script), root.resolve(script));
         }
         Files.writeString(
