@@ -32,12 +32,14 @@ public final class SharedFile implements AutoCloseable {
     private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
     private static final int CHUNK_BYTES = 1 << 15;
 
+    private final Path file;
     /** Null on NFS 4. */
     private final FileChannel cached;
     /** Null on other storage. NFS needs no alignment, and only this kind of channel does not insist on one. */
     private final AsynchronousFileChannel direct;
 
-    private SharedFile(FileChannel cached, AsynchronousFileChannel direct) {
+    private SharedFile(Path file, FileChannel cached, AsynchronousFileChannel direct) {
+        this.file = file;
         this.cached = cached;
         this.direct = direct;
     }
@@ -50,12 +52,12 @@ public final class SharedFile implements AutoCloseable {
     /** A file that this creates is private. */
     static SharedFile open(Path file, OpenOption... options) throws IOException {
         if (!isOnNfs4(file)) {
-            return new SharedFile(PrivateFiles.open(file, options), null);
+            return new SharedFile(file, PrivateFiles.open(file, options), null);
         }
         Set<OpenOption> all = new HashSet<>(List.of(options));
         all.add(ExtendedOpenOption.DIRECT);
         return new SharedFile(
-                null, AsynchronousFileChannel.open(file, all, new DirectExecutor(), PrivateFiles.fileMode(file)));
+                file, null, AsynchronousFileChannel.open(file, all, new DirectExecutor(), PrivateFiles.fileMode(file)));
     }
 
     /** Returns whether the server of this file may give out delegations. The file need not exist. */
@@ -115,7 +117,13 @@ public final class SharedFile implements AutoCloseable {
     }
 
     private int writeAt(ByteBuffer from, long offset) throws IOException {
-        return cached != null ? cached.write(from, offset) : result(direct.write(from, offset));
+        try {
+            return cached != null ? cached.write(from, offset) : result(direct.write(from, offset));
+        } catch (IOException e) {
+            try (FileChannel plain = reopenIfUnaligned(e, WRITE)) {
+                return plain.write(from, offset);
+            }
+        }
     }
 
     /** Returns this many bytes from the offset on, or fewer if the file ends before. */
@@ -128,7 +136,21 @@ public final class SharedFile implements AutoCloseable {
     }
 
     private int readAt(ByteBuffer into, long offset) throws IOException {
-        return cached != null ? cached.read(into, offset) : result(direct.read(into, offset));
+        try {
+            return cached != null ? cached.read(into, offset) : result(direct.read(into, offset));
+        } catch (IOException e) {
+            try (FileChannel plain = reopenIfUnaligned(e, READ)) {
+                return plain.read(into, offset);
+            }
+        }
+    }
+
+    /** A file below an NFS mount may be on another file system all the same, which insists on alignment. */
+    private FileChannel reopenIfUnaligned(IOException failure, OpenOption access) throws IOException {
+        if (direct == null || !"Invalid argument".equals(failure.getMessage())) {
+            throw failure;
+        }
+        return FileChannel.open(file, access);
     }
 
     private static int result(Future<Integer> call) throws IOException {
