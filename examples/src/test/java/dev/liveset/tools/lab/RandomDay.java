@@ -100,6 +100,10 @@ final class RandomDay {
     private final String name;
     private final String uuid = UUID.randomUUID().toString();
     private final Path log;
+
+    /** Null on a day on which the VM has no network. */
+    private final GuestCables cables;
+
     private final List<String> story = new ArrayList<>();
     private final List<String> losses = new ArrayList<>();
     private int files;
@@ -107,7 +111,8 @@ final class RandomDay {
     private String withoutDaemon = "";
     private String lastReply = "";
 
-    RandomDay(DaemonPair pair, String name) {
+    RandomDay(DaemonPair pair, String name, boolean pullsCable) {
+        cables = pullsCable ? new GuestCables(pair) : null;
         this.pair = pair;
         this.name = name;
         log = pair.stored().resolveSibling(name + ".serial");
@@ -143,6 +148,11 @@ final class RandomDay {
         return Mishap.values()[Math.floorMod(seed, Mishap.values().length)];
     }
 
+    /** Such a day takes three minutes longer. The modulus is prime to those of the traps and chores. */
+    static boolean pullsCable(long seed) {
+        return Math.floorMod(seed, 7) == 0;
+    }
+
     List<String> story() {
         return story;
     }
@@ -150,6 +160,7 @@ final class RandomDay {
     /** Returns whether the day did no harm. If it did, or throws, the pair is of no further use. */
     boolean play(List<Episode> episodes, Mishap mishap, Chore chore, Trap trap) throws Exception {
         protect();
+        Optional<String> unplugged = cables == null ? Optional.empty() : Optional.of(pullCable());
         for (Episode episode : episodes) {
             play(episode);
             if (!harm().isEmpty()) {
@@ -159,6 +170,9 @@ final class RandomDay {
         suffer(mishap);
         if (!harm().isEmpty()) {
             return false;
+        }
+        if (unplugged.isPresent()) {
+            cables.plug(unplugged.get());
         }
         perform(chore);
         if (!harm().isEmpty()) {
@@ -212,8 +226,30 @@ final class RandomDay {
 
     private void protect() throws Exception {
         pair.createDisk(firstDisk().getFileName().toString());
-        add(name, uuid, WitnessGuest.definition(name, uuid, firstDisk(), log));
+        String definition = WitnessGuest.definition(name, uuid, firstDisk(), log);
+        if (cables != null) {
+            cables.lay();
+            definition = definition.replace("</devices>", GuestCables.CARD + "</devices>");
+        }
+        add(name, uuid, definition);
         awaitCounting();
+    }
+
+    /** The guest must reach the other host without a reboot. Returns the host whose cable stays out for the episodes. */
+    private String pullCable() throws Exception {
+        String home = runner().orElseThrow();
+        story.add(home + ": the guests' cable is pulled");
+        cables.pull(home);
+        await("the VM has left the dead uplink", () -> runner().equals(Optional.of(other(home))));
+        awaitCounting();
+        if (WitnessGuest.lines(log).stream()
+                        .map(line -> line.substring(0, 8))
+                        .distinct()
+                        .count()
+                > 1) {
+            losses.add("the VM was rebooted for a pulled cable");
+        }
+        return home;
     }
 
     private Path firstDisk() {
@@ -526,6 +562,9 @@ final class RandomDay {
         boolean restarts = within(RESTART, () -> WitnessGuest.lines(log).size() > count);
         story.add(restarts ? "the VM has restarted" : "the VM stays down");
         pair.powerOn(dead);
+        if (cables != null) {
+            cables.lay();
+        }
         pair.startDaemon(dead);
         pair.awaitWhole();
     }

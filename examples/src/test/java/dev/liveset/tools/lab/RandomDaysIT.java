@@ -65,7 +65,7 @@ class RandomDaysIT {
             pair.set("storage-limit = 5s");
             pair.start();
         }
-        RandomDay day = new RandomDay(pair, "day" + seed);
+        RandomDay day = new RandomDay(pair, "day" + seed, RandomDay.pullsCable(seed));
         RandomMigrations night = new RandomMigrations(pair, seed);
         List<String> found = new ArrayList<>();
         String end = "the day has ended";
