@@ -295,6 +295,8 @@ final class RandomDay {
 
     private void suffer(Mishap mishap) throws Exception {
         story.add("-- " + mishap);
+        // A VM that is sent to its own host no longer returns to the host that it left for a maintenance.
+        await("the VM has settled", () -> order("h1", "--wait vm migrate " + name + " " + runner().orElse("h1")));
         String home = runner().orElse("h1");
         switch (mishap) {
             case LOST_MOUNT -> loseMount(home);
