@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * Follows the I/O errors that guests get, from any type of disk. libvirt's event says when to look, and QEMU's counters
- * say whether the errors last. QEMU is asked only about a guest that has errors, and once about each guest after events
- * may have been lost. The public methods never block.
+ * say whether the errors last. QEMU is asked only about a guest that has errors, and once about each guest when it
+ * comes, or after events may have been lost. The public methods never block.
  */
 public final class GuestErrors {
     static final long INTERVAL_NANOS = 2_000_000_000L;
@@ -53,6 +53,14 @@ public final class GuestErrors {
 
         Guest(long nowNanos) {
             dueNanos = nowNanos;
+        }
+
+        /** Errors count only from when the pool has the guest. */
+        void awaitAdoption(long nowNanos) {
+            heard.clear();
+            disks.clear();
+            mayHaveMissedErrors = true;
+            dueNanos = nowNanos + RETRY_NANOS;
         }
 
         boolean isSuspect() {
@@ -111,12 +119,14 @@ public final class GuestErrors {
                 settled.forget(vm);
             }
         }
+        for (VmId vm : nowHere) {
+            if (eventSession != session || !here.contains(vm)) {
+                guest(vm).mayHaveMissedErrors = true;
+            }
+        }
         here = nowHere;
         running = nowRunning;
-        if (eventSession != session) {
-            session = eventSession;
-            here.forEach(vm -> guest(vm).mayHaveMissedErrors = true);
-        }
+        session = eventSession;
         askDue();
     }
 
@@ -155,7 +165,7 @@ public final class GuestErrors {
         due.sort(Comparator.comparingLong(vm -> guests.get(vm).dueNanos - nowNanos));
         for (VmId vm : due) {
             if (!isInPool.get().test(vm)) {
-                guests.remove(vm);
+                guests.get(vm).awaitAdoption(nowNanos);
             } else if (questions < MOST_QUESTIONS) {
                 begin(vm, guests.get(vm));
             }
@@ -171,10 +181,11 @@ public final class GuestErrors {
             long pauseNanos = RETRY_NANOS;
             try {
                 Map<String, DiskCounters> counters = source.of(vm);
-                Map<String, Requests> before = settled.read(vm);
+                Optional<Map<String, Requests>> stored = settled.read(vm);
+                Map<String, Requests> before = stored.orElseGet(() -> pastFailures(counters, heard));
                 Map<String, Requests> after = judge(guest, counters, heard, before, askedSession);
                 pauseNanos = INTERVAL_NANOS;
-                if (!after.equals(before)) {
+                if (!stored.equals(Optional.of(after))) {
                     settled.write(vm, after);
                 }
             } catch (IOException e) {
@@ -185,6 +196,18 @@ public final class GuestErrors {
                 end(guest, pauseNanos);
             }
         });
+    }
+
+    /**
+     * Returns the failures of a guest that is watched for the first time, after an upgrade or its protection. They may
+     * be months old, and are no reason to restart a guest whose disk is idle now.
+     */
+    private static Map<String, Requests> pastFailures(Map<String, DiskCounters> counters, Map<String, Heard> heard) {
+        Map<String, Requests> past = new HashMap<>();
+        if (heard.isEmpty()) {
+            counters.forEach((alias, disk) -> past.put(alias, disk.failed()));
+        }
+        return past;
     }
 
     /** Returns the settled errors of the disks that have any. */

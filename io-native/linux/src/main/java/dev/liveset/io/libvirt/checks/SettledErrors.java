@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +27,8 @@ final class SettledErrors {
         this.directory = directory;
     }
 
-    Map<String, Requests> read(VmId vm) {
+    /** Empty if no agent has watched this VM here. */
+    Optional<Map<String, Requests>> read(VmId vm) {
         Map<String, Requests> disks = new HashMap<>();
         try {
             Matcher line = LINE.matcher(Files.readString(file(vm)));
@@ -34,9 +36,9 @@ final class SettledErrors {
                 disks.put(line.group(1), new Requests(number(line, 2), number(line, 3), number(line, 4)));
             }
         } catch (IOException e) {
-            // Most guests have never had an error.
+            return Optional.empty();
         }
-        return disks;
+        return Optional.of(disks);
     }
 
     private static long number(Matcher line, int group) {

@@ -180,6 +180,33 @@ class GuestErrorsTest {
     }
 
     @Test
+    void shouldSpareAnIdleGuestWithAnErrorFromBeforeTheUpgrade() throws IOException {
+        Files.delete(directory.resolve("run/libvirt/liveset/" + VM + ".errors"));
+        failUnheard(WRITE);
+        startAgent();
+        assertEquals(DiskError.NONE, pass(100));
+
+        fail(WRITE);
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
+    void shouldCountOnlyTheErrorsAfterAGuestsProtection() {
+        errors.onLook(Set.of(), Set.of(), session);
+        isInPool = false;
+        fail(WRITE);
+        pass(30);
+        isInPool = true;
+        pass(30);
+        startAgent();
+        assertEquals(DiskError.NONE, pass(100));
+
+        failUnheard(WRITE);
+        startAgent();
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
     void shouldTellTheNextAgentOnlyOfErrorsThatHavePassed() {
         fail(WRITE);
         pass(10);
