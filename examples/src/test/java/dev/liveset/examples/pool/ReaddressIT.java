@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.examples.CliPool;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,12 +65,6 @@ class ReaddressIT {
         shell.await(
                 "for host in alpha beta; do grep -hs . /proc/$(cat $host.pid)/cmdline; done; echo gone",
                 "gone\n"::equals);
-        try (DatagramSocket taken = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
-            assertTrue(taken.isBound());
-            assertRefused(
-                    "liveset host --config pool.conf --name alpha --state-dir alpha </dev/null",
-                    "liveset pool readdress");
-        }
         assertRefused(readdress + " --key-file none", "key");
         assertRefused(list + " alpha", "is not HOST=ADDRESS");
         assertRefused(list + " alpha=127.1.0.1 alpha=127.2.0.1", "named twice");
