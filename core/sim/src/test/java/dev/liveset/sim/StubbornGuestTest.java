@@ -159,6 +159,19 @@ class StubbornGuestTest extends PoolFixture {
         assertEquals(List.of(90L, 6L, 6L), timeouts);
     }
 
+    @Test
+    void shouldLetANewAgentTakeAStandingStopOver() {
+        begin("shutdown-timeout=90s");
+        stopInVain();
+        pass(10);
+        pool.await(pool.host("h2").member().checkHandOver());
+        pool.play("restart-agent h2 for 0.8");
+        pass(250);
+
+        assertEquals(List.of("h2", 0, VmView.State.STOPPING), List.of(at("db"), powerCuts, state()));
+        assertEquals(6, timeouts.get(timeouts.size() - 1));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 45, 50, 52, 54, 56, 58, 60})
     void shouldCallAStandingStopOffWithoutAReboot(int seconds) {

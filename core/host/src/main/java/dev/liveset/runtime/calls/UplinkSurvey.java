@@ -74,6 +74,11 @@ final class UplinkSurvey {
         }
     }
 
+    /** Drops the answer for a VM that could not be inspected, because it would keep a repaired uplink down. */
+    void forget(VmId vm) {
+        answers.remove(vm);
+    }
+
     /** Judges the answers, once the pool's VMs have been inspected. */
     void endPass(Set<VmId> vms, PoolStatus status, long now) {
         if (histories == null) {

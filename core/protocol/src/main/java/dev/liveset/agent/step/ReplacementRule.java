@@ -61,7 +61,7 @@ public final class ReplacementRule {
             return NETWORK;
         }
         for (Claim claim : status.claims()) {
-            if (claim.state() != ClaimState.RUNNING) {
+            if (claim.state() != ClaimState.RUNNING && claim.problem() != Claim.Problem.STAYS_UP) {
                 VmRecord record = status.table().find(claim.vm());
                 return "VM " + (record == null ? claim.vm() : record.name())
                         + " is starting, stopping or migrating on this host. Try again when it has finished.";

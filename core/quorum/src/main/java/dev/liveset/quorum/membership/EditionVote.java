@@ -43,6 +43,8 @@ public final class EditionVote {
 
     /** The configuration before the change that led to {@link #running}, or null while it is unknown. */
     private PoolConfig before;
+    /** Whether this host's previous agent was in a liveset under {@link #running}. */
+    private boolean hasBeenMember;
     /** Why this host refuses the proposal that it has read, or null if it does not. */
     private ConfigRecord.Refusal refuses;
     /** The message with which a member refused this host's proposal, or null. */
@@ -221,14 +223,14 @@ public final class EditionVote {
 
     /**
      * Returns the hosts that the last change has added. If no section has the configuration before it, this host may be
-     * one of them.
+     * one of them, unless it has been a member since.
      */
     public long newcomers() {
         if (number(running) == 0) {
             return HostSet.EMPTY;
         }
         if (before == null) {
-            return HostSet.of(self);
+            return hasBeenMember ? HostSet.EMPTY : HostSet.of(self);
         }
         return running.countedHosts() & ~before.countedHosts();
     }
@@ -295,6 +297,9 @@ public final class EditionVote {
     public void read(StatefileSnapshot snapshot, ConfigRecord[] wordsOfHosts) {
         if (read == null) {
             resume(wordsOfHosts);
+            ConfigRecord own = wordsOfHosts[self];
+            boolean hasRunEdition = own != null && own.running() == number(running);
+            hasBeenMember = hasRunEdition && snapshot.status[self].usable() && !snapshot.section[self].starting;
         }
         read = snapshot;
         words = wordsOfHosts;
