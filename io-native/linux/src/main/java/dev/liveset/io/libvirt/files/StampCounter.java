@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** Counts up the stamps of a VM that runs on this host; see {@link StampCounts}. Counting may block on the storage. */
@@ -25,8 +24,8 @@ public final class StampCounter {
     /** The versions of each place's images and count when it was last counted, or found to be other storage. */
     private final Map<Place, List<Object>> counted = new HashMap<>();
 
-    /** The images beside which a count was written. Where QEMU cannot be asked, they tell a deleted count from a copy. */
-    private final Set<Object> ownFiles = new HashSet<>();
+    /** The images that the VM has had open. Where QEMU cannot be asked, as after a stop, they tell its storage from a copy. */
+    private final Set<Object> ownFiles = ConcurrentHashMap.newKeySet();
 
     private volatile Run run = new Run(Map.of(), Map.of(), image -> Optional.empty());
 
@@ -34,11 +33,25 @@ public final class StampCounter {
         this.mark = mark;
     }
 
-    /** Sets what is counted, once the record with these stamps is stored. Does not block. */
+    /** Sets what is counted, once the record with these stamps is stored. Does not wait for a count. */
     public void follow(Stamps stamps, Map<String, String> recorded, Function<Path, Optional<Boolean>> hasOpen) {
         Map<Place, List<Path>> images = stamps.images();
         images.keySet().removeIf(place -> !recorded.containsKey(place.key()));
+        boolean isFirst = ownFiles.isEmpty();
+        images.values().stream()
+                .flatMap(List::stream)
+                .filter(image -> hasOpen.apply(image).orElse(isFirst))
+                .forEach(image -> fileKey(image).ifPresent(ownFiles::add));
         run = new Run(images, recorded, hasOpen);
+    }
+
+    private static Optional<Object> fileKey(Path image) {
+        try {
+            return Optional.ofNullable(
+                    Files.readAttributes(image, BasicFileAttributes.class).fileKey());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the directories that counting touches, beside the shared one. Does not block. */
@@ -99,11 +112,8 @@ public final class StampCounter {
         String stamp = run.stamps.get(place.key());
         long found = StampCounts.numberAt(place, stamp);
         List<Path> images = run.images.get(place);
-        List<Object> files = new ArrayList<>();
-        for (Path image : images.stream().filter(Files::exists).toList()) {
-            files.add(Files.readAttributes(image, BasicFileAttributes.class).fileKey());
-        }
-        boolean seemsOwn = found >= noted || files.stream().anyMatch(ownFiles::contains);
+        boolean seemsOwn =
+                images.stream().flatMap(image -> fileKey(image).stream()).anyMatch(ownFiles::contains);
         boolean isInUse =
                 images.stream().anyMatch(image -> run.hasOpen.apply(image).orElse(seemsOwn));
         if (!isInUse) {
@@ -112,7 +122,6 @@ public final class StampCounter {
         Path file = place.countFile();
         Count count = new Count(file.getFileName().toString(), stamp, Math.max(found, noted) + 1);
         StampCounts.write(file, List.of(count));
-        ownFiles.addAll(files);
         return Optional.of(count);
     }
 }

@@ -222,6 +222,16 @@ class OldCopiesTest extends TextHosts {
     }
 
     @Test
+    void shouldNotCountACopyThatWasMountedJustBeforeTheStop() throws Exception {
+        run();
+        copyShare();
+        swapMounts();
+        alpha.keeper.counter().countIfWritten();
+        swapMounts();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
     void shouldReadTheMarkOfARunningVmOnlyAfterANewMount() throws Exception {
         run();
         copyShare();
