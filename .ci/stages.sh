@@ -5,7 +5,7 @@ readonly CHANGE_STAGES=(quick lint simulations planted libraries processes libvi
 
 # Tags decide whether a test runs, and these paths only decide in which stage. "libraries" and "processes" take the rest.
 readonly SIMULATIONS='dev/liveset/sim/**/*Test.java,dev/liveset/failover/*Test.java,dev/liveset/failover/search/*Test.java'
-readonly LIBVIRT='dev/liveset/tools/lab/*IT.java'
+readonly LIBVIRT='dev/liveset/examples/libvirt/*IT.java'
 readonly TAKEOVERS='**/SystemdIT.java,**/HandoverIT.java'
 readonly DRIVERS='**/machines/*GuestTest.java'
 readonly STORAGE='**/EtcdPoolIT.java,**/StorageFailoverIT.java'

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.examples.ToolProcess;
-import dev.liveset.tools.lab.LibvirtLog;
+import dev.liveset.examples.libvirt.LibvirtLog;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.examples.CephCluster;
 import dev.liveset.examples.CliPool;
+import dev.liveset.examples.libvirt.LibvirtLog;
 import dev.liveset.examples.pool.GuestPool.Guest;
-import dev.liveset.tools.lab.LibvirtLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

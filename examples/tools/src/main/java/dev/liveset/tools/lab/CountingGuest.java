@@ -17,7 +17,7 @@ import java.util.HexFormat;
  *          3 a command for the guest: 'H' halts it, 'P' lets it panic
  * </pre>
  */
-final class CountingGuest {
+public final class CountingGuest {
     static final int SECTOR_BYTES = 512;
 
     private static final String PROGRAM = """
@@ -83,7 +83,7 @@ final class CountingGuest {
     private CountingGuest() {}
 
     /** The libvirt domain that boots from this disk. */
-    static String definition(VmId vm, String name, Path socket) {
+    public static String definition(VmId vm, String name, Path socket) {
         return """
                 <domain type='qemu'>
                   <name>%s</name>
@@ -108,7 +108,7 @@ final class CountingGuest {
     }
 
     /** The first sector of its disk. */
-    static byte[] bootSector() {
+    public static byte[] bootSector() {
         StringBuilder code = new StringBuilder();
         PROGRAM.lines().forEach(line -> code.append(line, 0, line.indexOf(' ')));
         byte[] sector = Arrays.copyOf(HexFormat.of().parseHex(code), SECTOR_BYTES);

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The disk of a {@link CountingGuest}. It is served to all machines over the network, as a storage array would. */
-final class GuestDisk implements AutoCloseable {
+public final class GuestDisk implements AutoCloseable {
     /** The firmware cannot determine the geometry of a smaller disk. */
     private static final int SIZE_BYTES = 1 << 20;
 
     private final Path image;
     private final Process server;
 
-    GuestDisk(Path image) throws IOException {
+    public GuestDisk(Path image) throws IOException {
         this.image = image;
         byte[] content = new byte[SIZE_BYTES];
         System.arraycopy(CountingGuest.bootSector(), 0, content, 0, CountingGuest.SECTOR_BYTES);
@@ -36,31 +36,31 @@ final class GuestDisk implements AutoCloseable {
     }
 
     /** The socket on which the disk is served. */
-    Path socket() {
+    public Path socket() {
         return Path.of(image + ".nbd");
     }
 
     /** The guest's counter, which continues across reboots. */
-    int count() {
+    public int count() {
         return number(CountingGuest.SECTOR_BYTES + Integer.BYTES);
     }
 
     /** Which instance of the guest counted last; 0 for none. */
-    int instance() {
+    public int instance() {
         return number(CountingGuest.SECTOR_BYTES);
     }
 
     /** Whether two instances ever ran at the same time. */
-    boolean ranTwice() {
+    public boolean ranTwice() {
         return number(2 * CountingGuest.SECTOR_BYTES) != 0;
     }
 
     /** Lets the guest switch itself off. */
-    void halt() throws IOException {
+    public void halt() throws IOException {
         order('H');
     }
 
-    void panic() throws IOException {
+    public void panic() throws IOException {
         order('P');
     }
 

@@ -1,0 +1,193 @@
+package dev.liveset.examples.libvirt;
+
+import static dev.liveset.examples.libvirt.DaemonPair.await;
+import static dev.liveset.examples.libvirt.DaemonPair.within;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Guests that get I/O errors under libvirt's default error policy. Each story is judged by what its guests write. */
+@Tag("release")
+class DiskErrorsIT extends OperatorStory {
+    /** Outlasts the storage limit, a rescue and a restart in place. */
+    private static final Duration RESTART = Duration.ofSeconds(25);
+
+    private final List<String> guests = new ArrayList<>();
+
+    @Override
+    void configure() {
+        pair.set("storage-limit = 5s");
+    }
+
+    @AfterEach
+    void stopGuests() {
+        powerOff(String.join(" ", guests));
+        guests.clear();
+    }
+
+    @Test
+    void shouldRestartGuestsWhoseMountWasReplaced() throws Exception {
+        onFile("agile", "h1");
+        onFile("pinned", "h1");
+        order("vm set pinned hosts=h1");
+        onFile("idle", "h1");
+        pair.idle("h1", "idle", log("idle"));
+        String idleRun = pair.type("h1", "virsh domid idle");
+
+        pair.replaceMount("h1");
+        await(
+                "an alert",
+                () -> pair.ask("h2", "status").text().contains("pinned is not working: its disk fails on h1"));
+
+        assertRestartsOnce("agile");
+        assertRestartsOnce("pinned");
+        assertEquals(idleRun, pair.type("h1", "virsh domid idle"));
+    }
+
+    @Test
+    void shouldWaitOutAnOutageOnAllHosts() throws Exception {
+        List<String> all = List.of("first", "second", "patient");
+        onNbd("first", "h1", WitnessGuest.bootSector(), xml -> xml);
+        onNbd("second", "h2", WitnessGuest.bootSector(), xml -> xml.replace("'vda' bus='virtio'", "'hda' bus='ide'"));
+        onNbd("patient", "h2", WitnessGuest.retryingBootSector(), xml -> xml);
+        String runs = runs();
+
+        for (String vm : all) {
+            endServer(vm);
+        }
+        await("an alert", () -> order("status").contains("patient is not working"));
+        assertFalse(within(RESTART, () -> !runs.equals(runs())), "a guest has lost its power");
+        for (String vm : all) {
+            serve(vm);
+        }
+
+        assertRestartsOnce("first");
+        assertRestartsOnce("second");
+        assertCountsOn("patient");
+        assertEquals(1, boots("patient"));
+    }
+
+    @Test
+    void shouldRestartNothingForAPassingErrorOrAFullDisk() throws Exception {
+        pair.type(
+                "h1",
+                "mkdir -p nbd/full nbd/reported && for vm in nbd/full nbd/reported; do"
+                        + " mount -t tmpfs -o size=30m none $vm; done");
+        onNbd("hiccup", "h1", WitnessGuest.retryingBootSector(), xml -> xml);
+        onNbd("full", "h2", WitnessGuest.bootSector(), xml -> xml);
+        onNbd(
+                "reported",
+                "h2",
+                WitnessGuest.bootSector(),
+                xml -> xml.replace("cache=", "error_policy='report' cache="));
+        String runs = runs();
+
+        pair.attempt("h1", "for vm in full reported; do head -c 30M /dev/zero >nbd/$vm/filler; done");
+        endServer("hiccup");
+        String failures = "virsh qemu-monitor-command hiccup query-blockstats | grep -c 'failed_.._operations.:[1-9]'";
+        await("a request has failed", () -> pair.attempt("h1", failures).startsWith("1"));
+        serve("hiccup");
+        assertCountsOn("hiccup");
+        pair.idle("h1", "hiccup", log("hiccup"));
+        await("an alert", () -> order("status").contains("reported is not working: its storage is full"));
+        pair.endDaemon("h1", "KILL"); // The next one finds the old error among QEMU's counters.
+        pair.startDaemon("h1");
+        pair.awaitWhole();
+
+        assertFalse(within(RESTART, () -> !runs.equals(runs())), "a guest has lost its power");
+        assertFalse(order("status").contains("hiccup is not working"));
+        assertHas(order("status"), "full is not working: its storage is full");
+        pair.type("h1", "rm nbd/full/filler");
+        assertCountsOn("full");
+        assertEquals(1, boots("full"));
+    }
+
+    @Test
+    void shouldFindErrorsFromWhileTheDaemonOrLibvirtWasDown() throws Exception {
+        onFile("unheard", "h1");
+        onFile("unsent", "h2");
+
+        pair.endDaemon("h1", "KILL");
+        pair.replaceMount("h1");
+        pair.awaitSilence(log("unheard"));
+        pair.startDaemon("h1");
+        // A stopped libvirtd takes QEMU's event with it.
+        pair.type("h2", "kill -STOP $(cat /run/libvirtd.pid)");
+        pair.replaceMount("h2");
+        pair.awaitSilence(log("unsent"));
+        pair.type("h2", "kill -KILL $(cat /run/libvirtd.pid)");
+
+        assertRestartsOnce("unheard");
+        assertRestartsOnce("unsent");
+    }
+
+    private void onFile(String vm, String host) throws Exception {
+        define(host, vm, "");
+        pair.type(host, "liveset vm protect " + vm);
+        guests.add(vm);
+        start(vm, host);
+    }
+
+    /** Each disk has a server of its own, which runs on h1. */
+    private void onNbd(String vm, String host, byte[] program, UnaryOperator<String> change) throws Exception {
+        guests.add(vm);
+        Path sector = Files.write(directory.resolve("sector"), program);
+        pair.type(
+                "h1",
+                "mkdir -p nbd/%s && truncate -s 32M %s && qemu-img convert -O qcow2 %2$s nbd/%1$s/disk"
+                        .formatted(vm, sector));
+        serve(vm);
+        String id = UUID.randomUUID().toString();
+        String xml = WitnessGuest.definition(vm, id, Path.of("none"), log(vm))
+                .replace("<disk type='file'", "<disk type='network'")
+                .replace("qcow2", "raw")
+                .replace(
+                        "<source file='none'/>",
+                        "<source protocol='nbd'><host transport='unix' socket='" + socket(vm) + "'/></source>");
+        Files.writeString(pair.definitions().resolve(id + ".xml"), change.apply(xml));
+        await(vm + " is in the pool", () -> pair.ask("h1", "vm add " + vm).code() == 0);
+        assertHas(order("--wait vm start " + vm + " " + host), "running on " + host);
+        assertCountsOn(vm);
+    }
+
+    private Path socket(String vm) {
+        return directory.resolve(vm + ".nbd");
+    }
+
+    private void serve(String vm) throws Exception {
+        pair.type(
+                "h1",
+                "qemu-nbd --fork --persistent --shared=16 --pid-file=$PWD/%s.server --socket=%s -f qcow2 nbd/%1$s/disk"
+                        .formatted(vm, socket(vm)));
+    }
+
+    private void endServer(String vm) throws Exception {
+        pair.type("h1", "kill -KILL $(cat " + vm + ".server) && rm " + socket(vm));
+    }
+
+    /** Changes with each start or stop of a domain. */
+    private String runs() throws Exception {
+        return pair.machines.virsh("h1", "list --id") + "/" + pair.machines.virsh("h2", "list --id");
+    }
+
+    private long boots(String vm) throws IOException {
+        return WitnessGuest.boots(WitnessGuest.lines(log(vm)));
+    }
+
+    private void assertRestartsOnce(String vm) throws Exception {
+        await(vm + " writes again", () -> boots(vm) > 1);
+        assertCountsOn(vm);
+        assertEquals(2, boots(vm));
+    }
+}
