@@ -9,6 +9,7 @@ import com.sun.nio.file.ExtendedOpenOption;
 import dev.liveset.runtime.support.DirectExecutor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -54,6 +55,10 @@ public final class SharedFile implements AutoCloseable {
         if (!isOnNfs4(file)) {
             return new SharedFile(file, PrivateFiles.open(file, options), null);
         }
+        return openDirect(file, options);
+    }
+
+    private static SharedFile openDirect(Path file, OpenOption... options) throws IOException {
         Set<OpenOption> all = new HashSet<>(List.of(options));
         all.add(ExtendedOpenOption.DIRECT);
         return new SharedFile(
@@ -76,7 +81,12 @@ public final class SharedFile implements AutoCloseable {
 
     /** Returns the file's content, or its beginning if it is longer than the limit. */
     public static byte[] readBytes(Path file, int mostBytes) throws IOException {
-        try (SharedFile open = open(file)) {
+        if (!isOnNfs4(file)) {
+            try (InputStream plain = Files.newInputStream(file)) {
+                return plain.readNBytes(mostBytes);
+            }
+        }
+        try (SharedFile open = openDirect(file, READ)) {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
             int length = CHUNK_BYTES;
             while (length == CHUNK_BYTES) {
