@@ -11,16 +11,17 @@ import dev.liveset.sim.world.SimPool;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandLedgerTest {
     @ParameterizedTest
-    @CsvSource({
-        "lose-vm-disk 2 h2 for 30, false",
-        "lose-vm-disk 2 h2 for 1, true",
-        "lose-vm-disk 2 h2 for 30; disable-ha; lose-host h2, true"
-    })
-    void shouldExcuseALostStopOnlyIfTheGuestWasStillPaused(String events, boolean isLost) {
+    @ValueSource(
+            strings = {
+                "lose-vm-disk 2 h2 for 30",
+                "lose-vm-disk 2 h2 for 1",
+                "lose-vm-disk 2 h2 for 30; disable-ha; lose-host h2"
+            })
+    void shouldReportALostStopEvenIfTheGuestWasStillPaused(String events) {
         try (SimPool pool = new SimPool(SimPools.fast(3), SimSettings.calm(), 1, true)) {
             List<String> lines = new ArrayList<>(ScenarioPreamble.lines(3, 2));
             for (String event : events.split("; ", -1)) {
@@ -33,8 +34,7 @@ class CommandLedgerTest {
             PoolTable beforeStop = pool.changes().table();
             pool.runUntil(35_000_000_000L);
 
-            assertEquals(
-                    isLost ? "shut down vm2" : null, pool.operator().ledger().lostIn(beforeStop));
+            assertEquals("shut down vm2", pool.operator().ledger().lostIn(beforeStop));
         }
     }
 }

@@ -565,7 +565,7 @@ class StatusFormatterTest {
         String host = "h2";
         assertEquals(
                 List.of(
-                        "VM web is not working: " + host + " cannot reach its disk.",
+                        "VM web is not working: its disk fails on " + host + ".",
                         "VM db is starting: " + host + " is waiting for the lock on its disk to be released."),
                 alerts().stream().map(Problem::message).toList());
     }
