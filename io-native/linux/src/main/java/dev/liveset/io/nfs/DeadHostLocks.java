@@ -6,6 +6,8 @@ import dev.liveset.runtime.files.SharedFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -99,9 +101,10 @@ final class DeadHostLocks {
     }
 
     private void reportAll(String incarnation) throws IOException {
-        // A share that this host may not read has no witnesses of the pool.
-        if (!Files.isReadable(directory.getParent())) {
-            return;
+        try {
+            directory.getFileSystem().provider().checkAccess(directory.getParent(), AccessMode.READ);
+        } catch (AccessDeniedException | NoSuchFileException e) {
+            return; // Such a share has no witnesses of the pool. Any other error may pass, so the report is repeated.
         }
         Optional<MountTable.Entry> mount =
                 NfsClient.mountOf(root, directory.getParent().toRealPath());

@@ -46,7 +46,10 @@ final class DiskHealth {
         }
         Set<Proof> given = proofs(now.done().minus(done));
         Set<Proof> needed = proofs(now.failed().minus(failed));
-        if (heard != null) {
+        boolean hasRequestFollowed = heard != null && now.lastRequestNanos() - heard.nanos > 0;
+        // In a burst, the counters can show an error before its event is taken.
+        boolean wasCountedBefore = hasRequestFollowed && needed.isEmpty() && !failed.equals(settled);
+        if (heard != null && !wasCountedBefore) {
             needed.add(Proof.ANY_REQUEST); // QEMU counts no failure under the error policy "ignore".
             isFull = heard.isFull;
         }
@@ -58,7 +61,7 @@ final class DiskHealth {
             missing.addAll(needed);
         }
         likely.clear();
-        if (heard != null && now.lastRequestNanos() - heard.nanos > 0) {
+        if (hasRequestFollowed) {
             likely.addAll(given);
         }
         done = now.done();

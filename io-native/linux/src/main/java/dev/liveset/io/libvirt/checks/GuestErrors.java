@@ -204,9 +204,11 @@ public final class GuestErrors {
      */
     private static Map<String, Requests> pastFailures(Map<String, DiskCounters> counters, Map<String, Heard> heard) {
         Map<String, Requests> past = new HashMap<>();
-        if (heard.isEmpty()) {
-            counters.forEach((alias, disk) -> past.put(alias, disk.failed()));
-        }
+        counters.forEach((alias, disk) -> {
+            if (!heard.containsKey(disk.node())) {
+                past.put(alias, disk.failed());
+            }
+        });
         return past;
     }
 

@@ -131,6 +131,15 @@ class GuestErrorsTest {
     }
 
     @Test
+    void shouldSpareAGuestThatRecoversFromABurstOfErrorsAndThenIdles() {
+        fail(WRITE);
+        fail(WRITE);
+        serve(WRITE);
+
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @Test
     void shouldSpareAGuestWhoseRetryOvertakesTheEvent() {
         failUnheard(READ);
         serve(READ);
