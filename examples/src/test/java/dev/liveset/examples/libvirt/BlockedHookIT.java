@@ -56,6 +56,9 @@ class BlockedHookIT extends OperatorStory {
 
         assertFalse(hasHook());
         stop("late");
+
+        pair.type("h1", "umount -l " + HOOKS);
+        await("the hook is back without a restart", this::hasHook);
     }
 
     @Test

@@ -133,6 +133,25 @@ class VmLifeIT extends OperatorStory {
     }
 
     @Test
+    void shouldKeepTheDefinitionThatGivesADeletedVmItsMovedDisk() throws Exception {
+        protect("moved");
+        stop("moved");
+        pair.type("h1", "virsh dumpxml moved | sed s,images/moved,images/elsewhere, >repaired.xml");
+        pair.type("h1", "virsh undefine moved");
+        await("the pool has defined it again", () -> isDefined("h1", "moved"));
+        pair.type("h1", "mv images/moved images/elsewhere");
+        await("status reports it", () -> order("status").contains(DELETED));
+        await("its name is free", () -> !isDefined("h1", "moved"));
+
+        pair.type("h1", "virsh define repaired.xml");
+
+        await("status is silent", () -> !order("status").contains(DELETED));
+        start("moved", "h1");
+        assertHas(pair.type("h1", "virsh domblklist moved"), "images/elsewhere");
+        stop("moved");
+    }
+
+    @Test
     void shouldTellADeletionFromAMovedDiskAndUndoItWhenTheDiskReturns() throws Exception {
         protect("slow");
         stop("slow");

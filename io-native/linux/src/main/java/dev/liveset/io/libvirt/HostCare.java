@@ -24,13 +24,16 @@ final class HostCare {
     /** How long the set-up waits for a probe. A later result is a warning. */
     private static final long PROBE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long NO_RETRY = Long.MAX_VALUE;
+
     /** How far the proof has got that this libvirtd can run the hook. */
     private enum Proof {
         DUE,
         UNDER_WAY,
         /** The hook has run, or the operator has been told why it is not called. */
         DONE,
-        /** The hook was removed. It stays away until libvirtd restarts, or an operator installs it. */
+        /** The hook was removed. It stays away until libvirtd restarts, an operator installs it, or a retry is due. */
         FAILED
     }
 
@@ -43,6 +46,11 @@ final class HostCare {
     private volatile HookProbe.BlockedException failure;
     /** The last connection on which libvirtd has sent events; 0 before the first. */
     private long session;
+
+    /** A hook that has run under this libvirtd may have failed only for lack of memory, so it gets further tries. */
+    private long retryPauseNanos = NO_RETRY;
+
+    private long probedNanos;
 
     private boolean hasCaughtUp;
 
@@ -97,6 +105,7 @@ final class HostCare {
     synchronized void onStartFailed(IOException e) {
         if (proof == Proof.DONE && e.getCause() instanceof LibvirtException refusal && refusal.isOfHook()) {
             proof = Proof.DUE;
+            retryPauseNanos = FIRST_RETRY_NANOS;
         }
     }
 
@@ -108,6 +117,10 @@ final class HostCare {
         boolean isInstalled = hook.isInstalled();
         if (hasLibvirtdRestarted() || (proof == Proof.FAILED && isInstalled)) {
             proof = Proof.DUE;
+            retryPauseNanos = NO_RETRY;
+        } else if (proof == Proof.FAILED && System.nanoTime() - probedNanos > retryPauseNanos) {
+            proof = Proof.DUE;
+            retryPauseNanos *= 2; // Under a policy that forbids the hook, each try can fail a start.
         }
         if (proof == Proof.FAILED) {
             throw failure;
@@ -156,6 +169,7 @@ final class HostCare {
 
     private synchronized void endProbe(Proof result) {
         proof = result;
+        probedNanos = System.nanoTime();
         notifyAll();
     }
 

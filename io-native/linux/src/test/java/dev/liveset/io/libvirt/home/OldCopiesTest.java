@@ -309,6 +309,17 @@ class OldCopiesTest extends TextHosts {
     }
 
     @Test
+    void shouldNotDoubtATemplateDuringACommitThatOnlyTheStatusFileShows() throws Exception {
+        runOverTemplate();
+        Path status =
+                Files.createDirectories(alpha.state.resolve("run/libvirt/qemu")).resolve(".xml");
+        Files.writeString(status, "<domstatus><blockjobs active='yes'/></domstatus>");
+        alpha.keeper.follow();
+        download("half merged");
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
     void shouldNotDoubtATemplateThatTheDefinitionNoLongerUses() throws Exception {
         runOverTemplate();
         download("friday");
