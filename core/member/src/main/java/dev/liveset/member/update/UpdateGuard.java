@@ -10,7 +10,6 @@ import dev.liveset.member.view.SeenPool;
 import dev.liveset.member.view.SeenVm;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.OnMaintenance;
-import dev.liveset.recovery.moves.UplinkNote;
 import dev.liveset.recovery.settings.UpdateNote;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -202,13 +201,11 @@ final class UpdateGuard {
         if (host.isDegraded()) {
             faults.add(new Fault("fails its health check", null));
         }
-        if (view.problems().stream()
-                .anyMatch(problem -> problem.code() == Problem.Code.HOST_HYPERVISOR_SILENT
-                        && problem.host().equals(Optional.of(host.id())))) {
+        if (hasProblem(host, Problem.Code.HOST_HYPERVISOR_SILENT, view)) {
             faults.add(new Fault("has a hypervisor that does not respond", null));
         }
-        if (UplinkNote.of(view.picture().table().hostAttributes(host.index())).isDown()) {
-            faults.add(new Fault("has a dead uplink", null));
+        if (hasProblem(host, Problem.Code.HOST_UPLINK_DOWN, view)) {
+            faults.add(new Fault("has a failing uplink", null));
         }
         for (SeenVm vm : view.seenVms()) {
             if (vm.unfitHosts().contains(host)) {
@@ -222,6 +219,11 @@ final class UpdateGuard {
             }
         }
         return faults;
+    }
+
+    private static boolean hasProblem(SeenHost host, Problem.Code code, SeenPool view) {
+        return view.problems().stream()
+                .anyMatch(problem -> problem.code() == code && problem.host().equals(Optional.of(host.id())));
     }
 
     /** The failure was not the VM's own if that has migrated to a third host since. */
