@@ -20,6 +20,9 @@ public final class OutageFacts {
     /** The hosts that this host's section on disk definitely lists as excluded. */
     public long listed;
 
+    /** The vacant slots whose removal no late write can hide. */
+    public long lastingVacancies;
+
     /** Whether that section definitely lists every member as one. */
     public boolean listsMembers;
     /** The start time of this host's latest write that was read back, or {@link Sightings#NEVER} if unknown. */
@@ -34,6 +37,7 @@ public final class OutageFacts {
         leftBehind = other.leftBehind;
         excluded = other.excluded;
         listed = other.listed;
+        lastingVacancies = other.lastingVacancies;
         listsMembers = other.listsMembers;
         readBackNanos = other.readBackNanos;
         hasLossyCard = other.hasLossyCard;

@@ -28,6 +28,12 @@ final class VacantEntries {
         isLasting = pool.edition().number() == 0;
     }
 
+    /** Takes over the lasting removals of the previous agent. A change of the pool may have added another since. */
+    void resume(long lastingVacancies) {
+        shown = lastingVacancies & pool.vacantPlaces();
+        isLasting |= HostSet.isSubset(pool.vacantPlaces(), lastingVacancies);
+    }
+
     /** Takes the word of any host, including an earlier agent of this one. It holds for as long as the edition. */
     void onRead(StatefileSnapshot snapshot) {
         for (long rest = isInDoubt() ? pool.countedHosts() : HostSet.EMPTY; rest != 0; rest &= rest - 1) {

@@ -92,6 +92,7 @@ final class StoredShapes {
         added(Opening.class, "policy", "");
         added(OutageFacts.class, "listsMembers", false);
         added(OutageFacts.class, "hasLossyCard", false);
+        added(OutageFacts.class, "lastingVacancies", 0L);
         added(PoolCommand.MoveVm.class, "force", false);
         added(PoolCommand.StartVm.class, "isRestart", false);
         added(PoolConfig.class, "countedHosts", 0L); // See complete.

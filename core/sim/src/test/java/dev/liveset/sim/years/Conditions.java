@@ -37,7 +37,10 @@ final class Conditions {
         pool(moment -> moment.has(Fact.POOL_OFF), POOL_OFF);
         pool(moment -> moment.has(Fact.CHANGING), POOL_CHANGING);
         pool(moment -> moment.has(Fact.BLACKOUT), POOL_WAS_DOWN);
-        pool(moment -> moment.anyHost(host -> !host.isOnline() || host.hasFailed()), OUTAGE_NOT_TOLERATED);
+        pool(
+                moment ->
+                        moment.has(Fact.RECENT_REMOVAL) || moment.anyHost(host -> !host.isOnline() || host.hasFailed()),
+                OUTAGE_NOT_TOLERATED);
         pool(moment -> !moment.toleratesAFailure(protectingHosts(moment)), OVERCOMMITTED);
         pool(moment -> moment.anyHost(host -> !host.isOnline()) || moment.has(Fact.CHANGING), OBSERVER_OFFLINE);
         add((problem, past) -> hasLackedAMaster(past), NO_MASTER);

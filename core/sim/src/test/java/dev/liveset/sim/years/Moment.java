@@ -28,6 +28,8 @@ record Moment(List<Host> hosts, List<Vm> vms, Set<Fact> facts) {
         /** The timings, the hosts or the statefile are being changed. */
         CHANGING,
         KEY_CHANGING,
+        /** See {@link RemovalAge}. */
+        RECENT_REMOVAL,
         PATIENT_TIMINGS,
         REBALANCING,
         /** The operator has set the failure target, instead of leaving the default. */

@@ -36,6 +36,7 @@ final class Site {
     private record Failure(Defect defect, int boot) {}
 
     private final TestPool kit;
+    private final RemovalAge removalAge = new RemovalAge();
     private final String preset;
     private final NavigableMap<Instant, Moment> history = new TreeMap<>();
     private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
@@ -195,7 +196,11 @@ final class Site {
                 nextPlaces.getOrDefault(guest.id(), ""),
                 wish,
                 harmOf(guest))));
-        Moment moment = new Moment(hosts, vms, EnumSet.copyOf(facts));
+        Set<Moment.Fact> holding = EnumSet.copyOf(facts);
+        if (removalAge.isRecent(kit.now(), hosts, facts)) {
+            holding.add(Moment.Fact.RECENT_REMOVAL);
+        }
+        Moment moment = new Moment(hosts, vms, holding);
         if (history.isEmpty() || !history.lastEntry().getValue().equals(moment)) {
             noteFailedMigrations(moment);
             // Several moments can pass within a millisecond, and each of them counts.
