@@ -47,15 +47,18 @@ class ArchitectureTest {
 
     /** Internal classes that only format text, use a file or run a program, and know nothing about a pool. */
     private static final Set<String> UTILITIES = Set.of(
-            BASE + ".internal.IoReason",
-            BASE + ".internal.NearestWord",
-            BASE + ".internal.ShellWords",
-            BASE + ".internal.Words",
+            BASE + ".words.IoReason",
+            BASE + ".words.NearestWord",
+            BASE + ".words.ShellWords",
+            BASE + ".words.Words",
             BASE + ".runtime.files.AtomicFiles",
             BASE + ".runtime.files.PrivateFiles",
             BASE + ".runtime.files.ProgramRun",
             BASE + ".text.Utf8File",
-            BASE + ".runtime.support.DaemonThreads");
+            BASE + ".runtime.threads.DaemonThreads");
+
+    /** Utilities that use no other package of ours. */
+    private static final Set<String> KNOWN_TO_ALL = Set.of("words", "runtime.threads");
 
     /** The classes that put a package together, and so may use the packages below their own. */
     private static final Set<String> FACADES = Set.of(
@@ -105,6 +108,8 @@ class ArchitectureTest {
             Map.entry("answers", Set.of("")),
             Map.entry("spelling", Set.of("")),
             Map.entry("text", Set.of("")),
+            Map.entry("words", Set.of()),
+            Map.entry("runtime.threads", Set.of()),
             Map.entry("observer", Set.of()),
             Map.entry("observer.protocol", Set.of("observer")),
             Map.entry("observer.udp", Set.of("observer", "observer.protocol")),
@@ -453,6 +458,7 @@ class ArchitectureTest {
                 if (used.startsWith(BASE + ".")
                         && !packageOf(used).equals(packageOf(name))
                         && !allowed.contains(packageOf(used).matches("answers|spelling|text") ? "" : packageOf(used))
+                        && !KNOWN_TO_ALL.contains(packageOf(used))
                         && !isExcepted(used, name)) {
                     violations.add(name + " knows " + used);
                 }
@@ -610,7 +616,7 @@ class ArchitectureTest {
         forEachClass((name, references) -> {
             if (!packageOf(name).startsWith("sim")
                             && references.texts().stream().anyMatch(command.asPredicate())
-                    || references.methods().contains("dev.liveset.internal.ShellWords.command")) {
+                    || references.methods().contains("dev.liveset.words.ShellWords.command")) {
                 naming.add(name);
             }
         });

@@ -1,6 +1,6 @@
 package dev.liveset.etcd;
 
-import dev.liveset.internal.IoReason;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

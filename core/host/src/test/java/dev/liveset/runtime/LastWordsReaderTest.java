@@ -20,7 +20,7 @@ import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.state.StateDirectory;
 import dev.liveset.runtime.support.BoundedLog;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import dev.liveset.runtime.verdicts.LastWordsReader;
 import dev.liveset.runtime.verdicts.StoredVerdict;
 import dev.liveset.runtime.verdicts.VerdictRecorder;

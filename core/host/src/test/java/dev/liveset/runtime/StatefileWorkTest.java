@@ -27,7 +27,7 @@ import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.runtime.disk.StatefileWork;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.support.BoundedLog;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.GlobalSection;
 import java.nio.ByteBuffer;

@@ -5,8 +5,8 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.runtime.changes.DiskMessages;
 import dev.liveset.runtime.commands.CommandChannel;
 import dev.liveset.runtime.net.DatagramReader;
-import dev.liveset.runtime.support.DaemonThreads;
 import dev.liveset.runtime.support.EventQueue;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,6 @@
 package dev.liveset.runtime.host;
 
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 
 /** The agent's own thread. It runs {@link AgentDuty} until the agent ends. */
 final class AgentRunner implements Runnable {

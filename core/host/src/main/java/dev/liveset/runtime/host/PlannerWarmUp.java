@@ -6,7 +6,7 @@ import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.VmPreference;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;

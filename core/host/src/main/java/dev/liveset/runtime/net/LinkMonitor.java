@@ -1,6 +1,6 @@
 package dev.liveset.runtime.net;
 
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -1,7 +1,7 @@
 package dev.liveset.runtime.net;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

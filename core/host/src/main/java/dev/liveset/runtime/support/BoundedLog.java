@@ -1,6 +1,7 @@
 package dev.liveset.runtime.support;
 
 import dev.liveset.runtime.metrics.FlightEvents;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package dev.liveset.runtime.support;
 
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 

@@ -1,7 +1,7 @@
 package dev.liveset.runtime.support;
 
 import dev.liveset.agent.step.PoolEvent;
-import dev.liveset.internal.Words;
+import dev.liveset.words.Words;
 import java.util.Optional;
 import java.util.function.IntFunction;
 

@@ -7,7 +7,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.runtime.host.PoolListener;
 import dev.liveset.runtime.support.BoundedLog;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

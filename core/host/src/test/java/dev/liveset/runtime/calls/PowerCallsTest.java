@@ -8,7 +8,7 @@ import dev.liveset.agent.step.Event;
 import dev.liveset.fencing.PowerFencer;
 import dev.liveset.fencing.PowerReport;
 import dev.liveset.fencing.PowerReport.Status;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;

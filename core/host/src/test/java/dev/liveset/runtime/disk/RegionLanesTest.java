@@ -23,7 +23,7 @@ import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.runtime.metrics.Metrics;
 import dev.liveset.runtime.support.BoundedLog;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

@@ -9,7 +9,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.agent.step.LivesetReport;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.runtime.HostEnd;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

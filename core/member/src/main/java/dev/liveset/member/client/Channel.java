@@ -7,7 +7,7 @@ import dev.liveset.member.ConnectionState;
 import dev.liveset.member.control.Line;
 import dev.liveset.member.control.Replies;
 import dev.liveset.member.control.SocketClient;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

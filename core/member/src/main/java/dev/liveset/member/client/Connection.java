@@ -5,7 +5,7 @@ import dev.liveset.answers.Refusal;
 import dev.liveset.member.control.Line;
 import dev.liveset.member.control.SocketClient;
 import dev.liveset.member.support.Call;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

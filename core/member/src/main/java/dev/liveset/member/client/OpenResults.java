@@ -2,7 +2,7 @@ package dev.liveset.member.client;
 
 import dev.liveset.LivesetException;
 import dev.liveset.member.control.Line;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

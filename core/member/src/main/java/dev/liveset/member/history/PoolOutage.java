@@ -2,7 +2,6 @@ package dev.liveset.member.history;
 
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
-import dev.liveset.internal.Words;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem;
 import dev.liveset.member.journal.JournalEntry;
@@ -11,6 +10,7 @@ import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.member.view.Finding;
 import dev.liveset.member.view.PoolPicture;
 import dev.liveset.recovery.table.Manifest;
+import dev.liveset.words.Words;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

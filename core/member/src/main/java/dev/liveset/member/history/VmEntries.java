@@ -1,7 +1,6 @@
 package dev.liveset.member.history;
 
 import dev.liveset.HostConfig;
-import dev.liveset.internal.Words;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
@@ -9,6 +8,7 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.words.Words;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

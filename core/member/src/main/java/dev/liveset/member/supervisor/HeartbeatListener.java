@@ -4,7 +4,7 @@ import static dev.liveset.LivesetException.invalid;
 
 import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
-import dev.liveset.internal.IoReason;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

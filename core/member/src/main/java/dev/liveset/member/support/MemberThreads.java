@@ -1,6 +1,6 @@
 package dev.liveset.member.support;
 
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

@@ -1,7 +1,6 @@
 package dev.liveset.member.update;
 
 import dev.liveset.HostSet;
-import dev.liveset.internal.Words;
 import dev.liveset.member.HostView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
@@ -11,6 +10,7 @@ import dev.liveset.member.view.SeenVm;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.settings.UpdateNote;
+import dev.liveset.words.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

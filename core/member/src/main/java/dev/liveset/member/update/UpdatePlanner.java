@@ -2,7 +2,6 @@ package dev.liveset.member.update;
 
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
-import dev.liveset.internal.Words;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.Patcher;
 import dev.liveset.member.UpdatePlan;
@@ -12,6 +11,7 @@ import dev.liveset.member.view.SeenPool;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.settings.UpdateNote;
+import dev.liveset.words.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.liveset.member.view;
 
-import dev.liveset.internal.Words;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.view.MoveReasons.Delay;
 import dev.liveset.member.view.MoveReasons.Outlook;
+import dev.liveset.words.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -6,7 +6,6 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.VmPreference;
 import dev.liveset.failover.search.RebalanceStep;
 import dev.liveset.failover.search.Rebalancing;
-import dev.liveset.internal.Words;
 import dev.liveset.recovery.VmMobility;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
@@ -15,6 +14,7 @@ import dev.liveset.recovery.moves.HostTrouble;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.table.PlacementRules;
+import dev.liveset.words.Words;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,11 +2,11 @@ package dev.liveset.member.view;
 
 import dev.liveset.HostSet;
 import dev.liveset.answers.Refusal;
-import dev.liveset.internal.Words;
 import dev.liveset.member.RestartRisk;
 import dev.liveset.member.view.PoolPicture.VmState;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.CallError;
+import dev.liveset.words.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.liveset.member.view;
 
-import dev.liveset.internal.IoReason;
 import dev.liveset.member.Problem;
 import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.liveset.member.view;
 
 import dev.liveset.HostSet;
-import dev.liveset.internal.Words;
 import dev.liveset.member.Problem;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.UplinkNote;
 import dev.liveset.recovery.moves.Uplinks;
+import dev.liveset.words.Words;
 import java.util.List;
 import java.util.Optional;
 

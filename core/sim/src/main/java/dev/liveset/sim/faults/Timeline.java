@@ -1,7 +1,7 @@
 package dev.liveset.sim.faults;
 
 import dev.liveset.LivesetException;
-import dev.liveset.internal.NearestWord;
+import dev.liveset.words.NearestWord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -2,10 +2,10 @@ package dev.liveset.daemon.cli;
 
 import dev.liveset.daemon.commands.ReturnAtBoot;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.internal.ShellWords;
 import dev.liveset.member.HostView;
 import dev.liveset.member.Patcher;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
+import dev.liveset.words.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

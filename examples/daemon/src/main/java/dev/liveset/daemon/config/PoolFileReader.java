@@ -9,7 +9,7 @@ import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.internal.NearestWord;
+import dev.liveset.words.NearestWord;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.InvalidPathException;

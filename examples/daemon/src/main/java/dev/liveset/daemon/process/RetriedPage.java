@@ -2,7 +2,7 @@ package dev.liveset.daemon.process;
 
 import dev.liveset.LivesetException;
 import dev.liveset.daemon.page.PageServer;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.liveset.daemon.support;
 
-import dev.liveset.internal.Words;
+import dev.liveset.words.Words;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.liveset.daemon.vms;
 
-import dev.liveset.internal.ShellWords;
 import dev.liveset.member.Problem;
+import dev.liveset.words.ShellWords;
 
 /** Adds the command to the library's advice for a VM that other tools have deleted. */
 public final class DeletedVmAdvice {

@@ -1,6 +1,6 @@
 package dev.liveset.daemon.vms;
 
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package dev.liveset.daemon.xhad;
 
-import dev.liveset.internal.NearestWord;
+import dev.liveset.words.NearestWord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

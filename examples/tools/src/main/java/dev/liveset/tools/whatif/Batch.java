@@ -8,7 +8,7 @@ import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
-import dev.liveset.internal.NearestWord;
+import dev.liveset.words.NearestWord;
 import java.io.PrintWriter;
 import java.math.RoundingMode;
 import java.util.ArrayList;

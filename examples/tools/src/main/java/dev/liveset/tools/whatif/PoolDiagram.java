@@ -6,7 +6,7 @@ import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.SearchingPlanner;
-import dev.liveset.internal.Words;
+import dev.liveset.words.Words;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import dev.liveset.failover.Protection;
 import dev.liveset.failover.search.Admission;
 import dev.liveset.failover.search.PlannerSession;
 import dev.liveset.failover.search.PoolChange;
-import dev.liveset.internal.NearestWord;
+import dev.liveset.words.NearestWord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

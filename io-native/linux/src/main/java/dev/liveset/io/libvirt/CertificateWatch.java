@@ -3,7 +3,7 @@ package dev.liveset.io.libvirt;
 import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
 import dev.liveset.member.Problem;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

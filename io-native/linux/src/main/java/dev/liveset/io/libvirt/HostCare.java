@@ -1,14 +1,14 @@
 package dev.liveset.io.libvirt;
 
 import dev.liveset.LivesetException;
-import dev.liveset.internal.IoReason;
 import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.checks.HookProbe;
 import dev.liveset.io.libvirt.checks.StartHook;
 import dev.liveset.io.libvirt.home.LibvirtHost;
 import dev.liveset.io.machine.XenHost;
 import dev.liveset.member.Problem;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package dev.liveset.io.libvirt;
 
-import dev.liveset.internal.IoReason;
 import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.files.LibvirtPaths;
+import dev.liveset.words.IoReason;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

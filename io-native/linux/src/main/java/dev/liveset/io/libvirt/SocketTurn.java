@@ -1,9 +1,9 @@
 package dev.liveset.io.libvirt;
 
-import dev.liveset.internal.IoReason;
 import dev.liveset.io.libvirt.files.TimeMarks;
 import dev.liveset.recovery.VmBusyException;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package dev.liveset.io.machine;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.internal.IoReason;
 import dev.liveset.runtime.files.PrivateFiles;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

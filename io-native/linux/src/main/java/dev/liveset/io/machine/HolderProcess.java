@@ -2,7 +2,7 @@ package dev.liveset.io.machine;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.internal.IoReason;
+import dev.liveset.words.IoReason;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

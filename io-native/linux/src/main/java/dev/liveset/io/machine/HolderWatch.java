@@ -2,7 +2,7 @@ package dev.liveset.io.machine;
 
 import dev.liveset.LivesetException;
 import dev.liveset.io.WatchdogDoubt;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package dev.liveset.io.machine;
 
 import dev.liveset.VmId;
-import dev.liveset.internal.ShellWords;
 import dev.liveset.member.Problem;
 import dev.liveset.runtime.files.ProgramRun;
 import dev.liveset.runtime.files.SystemdUnits;
+import dev.liveset.words.ShellWords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

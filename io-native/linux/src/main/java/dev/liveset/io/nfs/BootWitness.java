@@ -1,9 +1,9 @@
 package dev.liveset.io.nfs;
 
-import dev.liveset.internal.IoReason;
 import dev.liveset.runtime.files.AtomicFiles;
 import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.runtime.files.SharedFile;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;

@@ -1,8 +1,8 @@
 package dev.liveset.io.nfs;
 
-import dev.liveset.internal.IoReason;
 import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.files.SharedFile;
+import dev.liveset.words.IoReason;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

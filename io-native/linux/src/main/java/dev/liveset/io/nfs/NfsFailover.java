@@ -2,7 +2,7 @@ package dev.liveset.io.nfs;
 
 import dev.liveset.recovery.table.PoolLink;
 import dev.liveset.runtime.files.MountTable;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;

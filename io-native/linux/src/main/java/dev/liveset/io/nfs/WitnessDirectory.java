@@ -1,6 +1,6 @@
 package dev.liveset.io.nfs;
 
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

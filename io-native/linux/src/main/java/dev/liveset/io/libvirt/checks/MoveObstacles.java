@@ -5,7 +5,7 @@ import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.DomainJobs;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.home.LibvirtHost;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

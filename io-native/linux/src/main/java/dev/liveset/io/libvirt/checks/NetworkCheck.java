@@ -1,6 +1,5 @@
 package dev.liveset.io.libvirt.checks;
 
-import dev.liveset.internal.ShellWords;
 import dev.liveset.io.libvirt.Objection;
 import dev.liveset.io.libvirt.StartProblem;
 import dev.liveset.io.libvirt.StartProblem.Effect;
@@ -10,6 +9,7 @@ import dev.liveset.io.libvirt.binding.Networks;
 import dev.liveset.io.libvirt.binding.Networks.Network;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.runtime.net.PhysicalLinks;
+import dev.liveset.words.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.liveset.io.libvirt.binding.Domains;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.io.libvirt.files.HomeRecord;
 import dev.liveset.io.libvirt.home.LibvirtHost;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

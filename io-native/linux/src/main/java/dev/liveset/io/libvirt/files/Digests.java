@@ -2,7 +2,7 @@ package dev.liveset.io.libvirt.files;
 
 import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.runtime.files.SharedFile;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.liveset.io.libvirt.files;
 
 import dev.liveset.io.libvirt.binding.FileCalls;
 import dev.liveset.runtime.files.MountTable;
-import dev.liveset.runtime.support.DaemonThreads;
+import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

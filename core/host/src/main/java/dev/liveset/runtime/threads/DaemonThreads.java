@@ -1,4 +1,4 @@
-package dev.liveset.runtime.support;
+package dev.liveset.runtime.threads;
 
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -1,4 +1,4 @@
-package dev.liveset.internal;
+package dev.liveset.words;
 
 import java.util.Collection;
 import java.util.Comparator;
