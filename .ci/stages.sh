@@ -95,9 +95,9 @@ stage_libraries() { slow_tests -Dsurefire.excludes="$SIMULATIONS,$DRIVERS,$LARGE
 # Real daemons: failovers, the operator's guide, xapi, a short soak, and the upgrade.
 stage_processes() {
     local released older='' step=''
-    # Only a release has the time to build 0.6.0, whose upgrade must be refused, and 0.7.0, which is its next step.
+    # Only a release has the time to build 0.7.0, whose upgrade must be refused, and 0.8.0, which is its next step.
     if [[ $tags != '!release' ]]; then
-        older=$(.ci/released-jar 87b17ce15) && step=$(.ci/released-jar ee37998e0) || return
+        older=$(.ci/released-jar ee37998e0) && step=$(.ci/released-jar 75e158b2b) || return
     fi
     released=$(.ci/released-jar) &&
         slow_its -Dliveset.released.jar="$released" -Dliveset.older.jar="$older" -Dliveset.step.jar="$step" \

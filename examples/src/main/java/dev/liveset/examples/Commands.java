@@ -195,7 +195,8 @@ final class Commands {
     private static Object subcommand(Class<?> parent, List<String> words) {
         Optional<Verb> verb = Verb.of(words).filter(VerbCommand.below(words.get(0))::contains);
         if (verb.isPresent()) {
-            return VerbCommand.of(verb.get());
+            // A former name still works, but no help lists it.
+            return VerbCommand.of(verb.get()).name(words.get(1));
         }
         String name = words.get(1);
         for (Class<?> type : parent.getAnnotation(Command.class).subcommands()) {

@@ -137,7 +137,6 @@ final class EveryCall {
         add("protectedIncarnation", client::protectedIncarnation);
         join("restartRisks", () -> client.restartRisks(host(2)));
         join("planMaintenance", () -> operations.planMaintenance(host(2)));
-        join("planMaintenanceAnyway", () -> operations.planMaintenanceAnyway(List.of(host(2), host(3))));
         join("planRebalance", operations::planRebalance);
         join("rebalanceAdvice", operations::rebalanceAdvice);
         join("isPoolOff", operations::isPoolOff);

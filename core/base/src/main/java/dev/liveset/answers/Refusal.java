@@ -2,8 +2,9 @@ package dev.liveset.answers;
 
 import dev.liveset.Reason;
 
-/** The refusals that have a {@link Reason}. Hosts and clients of 0.7.0 search for these words, so they must not change. */
+/** The refusals that have a {@link Reason}. */
 public enum Refusal {
+    /** A host of 0.8.0 recognizes this refusal by its sentence. */
     POOL_BUSY(
             Reason.BUSY,
             "The pool cannot accept commands while it is handling a failure or the statefile is "
@@ -130,6 +131,7 @@ public enum Refusal {
             "VM %s was not restarted: the pool is below its failure target, so admission control could "
                     + "refuse to start it again. Lower the target first."),
 
+    /** The statefile has only the words of this refusal, so they must not change. */
     OUTDATED_DATA(Reason.OUTDATED_DATA, "%s. Repair that" + Advice.START_ANYWAY.words()),
 
     NO_ANSWER(
@@ -145,9 +147,6 @@ public enum Refusal {
 
     /** Ends the answer to an order that the pool keeps trying. */
     public static final String IN_EFFECT = " The command remains in effect.";
-
-    /** Begins the message of a migration that must wait. */
-    public static final String VM_BUSY = "the VM is busy for now: ";
 
     private static final String BLANK = "%s";
 
@@ -169,23 +168,10 @@ public enum Refusal {
         for (int at = 0; at < values.length; at++) {
             sentence.append(values[at]).append(parts[at + 1]);
         }
-        return new Why(reason, sentence.toString());
+        return new Why(reason, sentence.toString(), this);
     }
 
-    /**
-     * Finds the reason in an answer of release 0.7.0 or earlier, which has only words. The longest match counts,
-     * so that a VM's name cannot pass for a refusal.
-     */
-    public static Reason reasonIn(String text) {
-        Refusal best = null;
-        for (Refusal refusal : values()) {
-            if (refusal.isIn(text) && (best == null || refusal.template.length() > best.template.length())) {
-                best = refusal;
-            }
-        }
-        return best == null ? Reason.OTHER : best.reason;
-    }
-
+    /** Searches for this refusal in a text that was stored without a code. */
     public boolean isIn(String text) {
         int at = 0;
         for (String part : template.split(BLANK, -1)) {

@@ -23,7 +23,8 @@
  * }
  * Set<TestHost> mute = new HashSet<>();
  * try (TestPool pool = TestPool.of(3).allowExtraResets()) {
- *     pool.eachHost((host, member) -> member.heartbeat(any -> new Lossy(host.network(), () -> mute.contains(host))));
+ *     pool.eachHost((host, member) -> member.heartbeatChannel(
+ *             (config, index) -> new Lossy(host.network(), () -> mute.contains(host))));
  *     UUID vm = pool.start().startVm("db", "h3");
  *     mute.add(pool.host("h3"));
  *     System.out.println("db now runs on " + pool.run(Duration.ofMinutes(1)).hostOf(vm).orElseThrow().name());

@@ -31,21 +31,13 @@ public final class CommandResult {
     /** The result of a command that succeeded. */
     public static final CommandResult OK = new CommandResult(Status.DONE, "");
 
-    /**
-     * The refusal that a command gets while the statefile is unavailable or the hosts are handling a failure. To decide
-     * whether to try again, test for the {@link #reason} {@code BUSY}.
-     */
-    public static final CommandResult POOL_BUSY = refused(Refusal.POOL_BUSY.of());
-
-    /** The refusal that a change of the configuration gets while another is under way.  */
-    public static final CommandResult ANOTHER_CHANGE = refused(Refusal.ANOTHER_CHANGE.of());
-
     private final Status status;
     private final String sentence;
 
     /** The reason, or on success the warning. */
     private final Reason code;
 
+    private final @Nullable Refusal refusal;
     private final long unchangedIn;
     /** An agent's results have none, and a recording could not hold it. */
     private final transient @Nullable Throwable cause;
@@ -57,10 +49,16 @@ public final class CommandResult {
 
     /** @param code the {@link #reason}, or for {@code DONE} the {@link #warning} or {@code NONE} */
     public CommandResult(Status status, Reason code, String sentence) {
-        this(status, code, sentence, 0, null);
+        this(status, code, sentence, null, 0, null);
     }
 
-    private CommandResult(Status status, Reason code, String sentence, long unchangedIn, @Nullable Throwable cause) {
+    private CommandResult(
+            Status status,
+            Reason code,
+            String sentence,
+            @Nullable Refusal refusal,
+            long unchangedIn,
+            @Nullable Throwable cause) {
         this.status = status;
         this.code = switch (status) {
             case DONE -> code;
@@ -68,6 +66,7 @@ public final class CommandResult {
             case REFUSED, UNKNOWN -> code == Reason.NONE ? Reason.OTHER : code;
         };
         this.sentence = sentence;
+        this.refusal = refusal;
         this.unchangedIn = unchangedIn;
         this.cause = cause;
     }
@@ -81,7 +80,7 @@ public final class CommandResult {
     @Internal
     @SuppressWarnings("exports")
     public static CommandResult refused(Why why) {
-        return new CommandResult(Status.REFUSED, why.reason(), why.sentence());
+        return new CommandResult(Status.REFUSED, why.reason(), why.sentence(), why.refusal(), 0, null);
     }
 
     /** Returns the result of a call that has failed. This is the reverse of {@link #orThrow}. */
@@ -90,6 +89,7 @@ public final class CommandResult {
                 failure.isOutcomeUnknown() ? Status.UNKNOWN : Status.REFUSED,
                 failure.reason(),
                 String.valueOf(failure.getMessage()),
+                null,
                 0,
                 failure.getCause());
     }
@@ -102,7 +102,7 @@ public final class CommandResult {
      */
     @Internal
     public static CommandResult unchanged(long table) {
-        return new CommandResult(Status.DONE, Reason.NONE, "", table, null);
+        return new CommandResult(Status.DONE, Reason.NONE, "", null, table, null);
     }
 
     public Status status() {
@@ -139,14 +139,25 @@ public final class CommandResult {
         return unchangedIn;
     }
 
+    /**
+     * Whether this is the given refusal, however it is worded. Of another host's refusals, only {@code POOL_BUSY} is known.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("exports")
+    public boolean is(Refusal kind) {
+        return refusal == kind;
+    }
+
     /** Returns this result in other words. */
     public CommandResult withSentence(String other) {
-        return new CommandResult(status, code, other, unchangedIn, cause);
+        return new CommandResult(status, code, other, refusal, unchangedIn, cause);
     }
 
     /** Returns this result with another status, for an operation in which the command was only one step. */
     public CommandResult withStatus(Status other) {
-        return new CommandResult(other, code, sentence, 0, cause);
+        return new CommandResult(other, code, sentence, null, 0, cause);
     }
 
     /**

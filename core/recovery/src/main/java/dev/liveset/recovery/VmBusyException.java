@@ -1,6 +1,5 @@
 package dev.liveset.recovery;
 
-import dev.liveset.answers.Refusal;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,6 +13,6 @@ public final class VmBusyException extends IOException {
 
     /** Creates the exception, with what the VM is busy with, such as "a backup is running". */
     public VmBusyException(String why) {
-        super(Refusal.VM_BUSY + why);
+        super("the VM is busy for now: " + why);
     }
 }

@@ -124,7 +124,7 @@ class MaintenancePlanTest extends PoolFixture {
         assertEquals(Reason.BREAKS_FAILOVER_PLAN, plan("h2").verdict().reason());
         assertEquals(
                 Status.DONE,
-                pool.await(operations().planMaintenanceAnyway(List.of(host("h2"))))
+                pool.await(operations().planMaintenance(List.of(host("h2")), true, false))
                         .get(0)
                         .verdict()
                         .status());

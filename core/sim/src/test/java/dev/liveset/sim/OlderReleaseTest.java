@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A release before 0.7.0 and this one never share a liveset, and no host is reset for it. */
+/** A release before 0.8.0 and this one never share a liveset, and no host is reset for it. */
 class OlderReleaseTest {
     private static void play(String olderHosts, String... lines) {
         List<String> timeline = new ArrayList<>();

@@ -73,7 +73,7 @@ class ResponsiveTimingsTest {
     @Test
     void shouldBeRefusedUntilTheLastHostIsUpgraded() {
         UUID vm = start(TimingPresets.balanced(), "h2");
-        pool.play("last-release h3 for 30", "1 reset h3").run(Duration.ofSeconds(90));
+        pool.play("older-release h3 for 120", "1 reset h3").run(Duration.ofSeconds(90));
         assertRefused("responsive");
         assertRefused("fast");
 
@@ -89,9 +89,9 @@ class ResponsiveTimingsTest {
     }
 
     @Test
-    void shouldLetAMixedPoolTakeTimingsThatTheLastReleaseUnderstands() {
+    void shouldLetAMixedPoolTakeTimingsThatAnOlderReleaseUnderstands() {
         start(TimingPresets.balanced(), "h2");
-        pool.play("last-release h3 for 900", "1 reset h3").run(Duration.ofSeconds(90));
+        pool.play("older-release h3 for 900", "1 reset h3").run(Duration.ofSeconds(90));
         pool.play("power-off h3").run(Duration.ofSeconds(40));
         assertRefused("responsive");
         take("patient").orThrow();

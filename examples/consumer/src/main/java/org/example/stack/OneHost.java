@@ -23,7 +23,7 @@ public final class OneHost {
         LongSupplier clock = args.length > 1 ? new BootClock() : System::nanoTime;
         Member member = Member.builder()
                 .statefile(directory.resolve("statefile").toString())
-                .createIfMissingWithHa("consumer", TimingPresets.balanced(), 16)
+                .createIfMissing("consumer", TimingPresets.balanced(), 16)
                 .self(UUID.randomUUID(), "h1", address)
                 .directory(directory.resolve("state"))
                 .shadow()

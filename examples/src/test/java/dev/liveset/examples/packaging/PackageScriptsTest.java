@@ -58,25 +58,25 @@ class PackageScriptsTest {
     @Test
     void shouldStartNothingAtFirstAndOnlyRestartAtAnUpgrade() throws Exception {
         assertEquals(List.of(ARCHIVE), run(0, "postinst", "configure", ""));
-        assertEquals(List.of(), run(0, "prerm", "upgrade", "0.8.0"));
-        assertEquals(List.of(), run(0, "preinst", "upgrade", "0.7.0", "0.8.0"));
+        assertEquals(List.of(), run(0, "prerm", "upgrade", "0.9.0"));
+        assertEquals(List.of(), run(0, "preinst", "upgrade", "0.8.0", "0.9.0"));
         assertEquals(
                 List.of(ARCHIVE, CHECK, "deb-systemd-invoke restart liveset.service"),
-                run(0, "postinst", "configure", "0.7.0"));
+                run(0, "postinst", "configure", "0.8.0"));
     }
 
     @Test
     void shouldUpgradeAnOlderReleaseOnlyWhileItIsStopped() throws Exception {
-        assertEquals(List.of(), run(1, "preinst", "upgrade", "0.6.0", "0.8.0"));
+        assertEquals(List.of(), run(1, "preinst", "upgrade", "0.7.0", "0.9.0"));
         assertEquals(List.of(), run(0, "preinst", "install"));
         program("systemctl", 3);
-        assertEquals(List.of(), run(0, "preinst", "upgrade", "0.6.0", "0.8.0"));
+        assertEquals(List.of(), run(0, "preinst", "upgrade", "0.7.0", "0.9.0"));
     }
 
     @Test
     void shouldLeaveTheDaemonRunningBesideAnOlderHost() throws Exception {
         program("liveset", 1);
-        assertEquals(List.of(ARCHIVE, CHECK), run(0, "postinst", "configure", "0.7.0"));
+        assertEquals(List.of(ARCHIVE, CHECK), run(0, "postinst", "configure", "0.8.0"));
     }
 
     @Test

@@ -37,10 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeIT {
     static final String RELEASED_JAR = "liveset.released.jar";
 
-    /** The jar of 0.6.0, from which a running pool cannot upgrade. */
+    /** The jar of 0.7.0, from which a running pool cannot upgrade. */
     private static final String OLDER_JAR = "liveset.older.jar";
 
-    /** The jar of 0.7.0, which is the first step of such a pool. */
+    /** The jar of 0.8.0, which is the first step of such a pool. */
     private static final String STEP_JAR = "liveset.step.jar";
 
     private static final String POOL = """
@@ -147,11 +147,11 @@ class UpgradeIT {
     @EnabledIfSystemProperty(
             named = OLDER_JAR,
             matches = ".+",
-            disabledReason = "needs 0.6.0: -Dliveset.older.jar=$(.ci/released-jar 87b17ce15)")
+            disabledReason = "needs 0.7.0: -Dliveset.older.jar=$(.ci/released-jar ee37998e0)")
     @EnabledIfSystemProperty(
             named = STEP_JAR,
             matches = ".+",
-            disabledReason = "needs 0.7.0: -Dliveset.step.jar=$(.ci/released-jar ee37998e0)")
+            disabledReason = "needs 0.8.0: -Dliveset.step.jar=$(.ci/released-jar 75e158b2b)")
     void anOlderPoolIsRefusedWithoutAResetAndUpgradesInSteps() throws Exception {
         install("older", System.getProperty(OLDER_JAR));
         install("step", System.getProperty(STEP_JAR));
@@ -179,7 +179,7 @@ class UpgradeIT {
             CliPool.Answer refusal = hosts.type("liveset " + command);
             assertNotEquals(0, refusal.code(), refusal::text);
             String step =
-                    "(?s).*Host " + olderHost + " runs a release before 0.7.0. Upgrade every host to 0.7.0 first.*";
+                    "(?s).*Host " + olderHost + " runs a release before 0.8.0. Upgrade every host to 0.8.0 first.*";
             assertTrue(refusal.text().matches(step), refusal::text);
         }
         assertEquals(process, hosts.type("kill -0 $(cat beta.pid) && cat beta.pid"));

@@ -82,7 +82,7 @@ class MirrorServerTest {
         void boot(String pool) throws Exception {
             Path place = Files.createDirectories(directory.resolve(pool));
             machine.member = machine.builder(place)
-                    .createIfMissingWithHa(pool, TIMINGS, 10)
+                    .createIfMissing(pool, TIMINGS, 10)
                     .vms(this, 4096)
                     .start();
             daemon = PoolClient.connect(place.resolve(machine.name));

@@ -1,6 +1,7 @@
 package dev.liveset.codec.formats;
 
 import static dev.liveset.codec.packet.CommandLayout.ANSWER_MAGIC;
+import static dev.liveset.codec.packet.CommandLayout.ANSWER_POOL_BUSY;
 import static dev.liveset.codec.packet.CommandLayout.ANSWER_REASON;
 import static dev.liveset.codec.packet.CommandLayout.ANSWER_UNCHANGED;
 import static dev.liveset.codec.packet.CommandLayout.BYTES;
@@ -36,7 +37,6 @@ import dev.liveset.codec.bytes.ShortText;
 import dev.liveset.codec.region.AttributeCodec;
 import dev.liveset.codec.region.PoolTableCodec;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.CommandPacket;
 import dev.liveset.recovery.table.CommandPacket.State;
@@ -88,8 +88,8 @@ public final class OrderCodec implements AutoCloseable {
     /** The argument of a {@link #DEFINE_VM} that must not replace an existing VM. */
     private static final int ONLY_IF_NEW = 1;
 
-    /** The code of {@link CommandResult#POOL_BUSY} in a packet. Release 0.7.0 sends and expects exactly this text. */
-    private static final String BUSY =
+    /** A master of 0.8.0 sends this text for {@link Refusal#POOL_BUSY}. */
+    private static final String BUSY_OF_0_8 =
             "Nothing is commanded while the heartbeat disk is away or the hosts settle who is in the"
                     + " liveset; try again in a moment.";
 
@@ -192,6 +192,8 @@ public final class OrderCodec implements AutoCloseable {
             return null;
         }
         String text = ShortText.get(memory, CONTENT);
+        boolean hasRoomForFlag = memory.getInt(CONTENT) <= TEXT_BYTES - 2;
+        boolean isPoolBusy = (hasRoomForFlag && memory.getByte(ANSWER_POOL_BUSY) == 1) || text.equals(BUSY_OF_0_8);
         return new CommandPacket(
                 from,
                 self,
@@ -200,28 +202,22 @@ public final class OrderCodec implements AutoCloseable {
                 ticket(),
                 null,
                 STATES[state],
-                text.equals(BUSY) ? CommandResult.POOL_BUSY.sentence() : text,
-                text.equals(BUSY) ? Reason.BUSY : getReason(STATES[state], text),
-                text.isEmpty() ? memory.getLong(ANSWER_UNCHANGED) : 0);
+                text,
+                getReason(),
+                text.isEmpty() ? memory.getLong(ANSWER_UNCHANGED) : 0,
+                isPoolBusy);
     }
 
-    /** An older release ignores what follows the text. */
     private void putAnswer(CommandPacket answer) {
         memory.putLong(ANSWER_UNCHANGED, answer.unchangedIn());
-        boolean isBusy = answer.sentence().equals(CommandResult.POOL_BUSY.sentence());
-        ShortText.putCut(isBusy ? BUSY : answer.sentence(), TEXT_BYTES - 1, memory, CONTENT);
+        ShortText.putCut(answer.sentence(), TEXT_BYTES - 2, memory, CONTENT);
+        memory.putByte(ANSWER_POOL_BUSY, (byte) (answer.isPoolBusy() ? 1 : 0));
         memory.putByte(ANSWER_REASON, (byte) (answer.reason().ordinal() + 1));
     }
 
-    private Reason getReason(State state, String text) {
-        int code = memory.getInt(CONTENT) < TEXT_BYTES ? memory.getByte(ANSWER_REASON) & 0xff : 0;
-        if (code > 0) {
-            return code <= REASONS.length ? REASONS[code - 1] : Reason.OTHER;
-        } else if (text.isEmpty()) {
-            return Reason.NONE;
-        }
-        // A master of 0.7.0 sends only words, and warns of nothing else.
-        return state == State.DONE ? Reason.BREAKS_FAILOVER_PLAN : Refusal.reasonIn(text);
+    private Reason getReason() {
+        int number = (memory.getByte(ANSWER_REASON) & 0xff) - 1;
+        return number >= 0 && number < REASONS.length ? REASONS[number] : Reason.OTHER;
     }
 
     private Ticket ticket() {
@@ -314,7 +310,6 @@ public final class OrderCodec implements AutoCloseable {
         return vm.withAttributes(vm.attributes().merge(new Attributes(ADD_AND_START + "=" + value)));
     }
 
-    /** An older master ignores this field in these commands. */
     private void putFlag(boolean flag) {
         memory.putLong(COMMAND_INCARNATION, flag ? 1 : 0);
     }

@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.packet.CommandLayout;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.CommandPacket;
 import dev.liveset.recovery.table.CommandPacket.State;
@@ -136,7 +138,7 @@ class OrderCodecTest {
     }
 
     private static CommandPacket answer(State state, String text, Reason reason, long unchangedIn) {
-        return new CommandPacket(1, 0, 9, 4, TICKET, null, state, text, reason, unchangedIn);
+        return new CommandPacket(1, 0, 9, 4, TICKET, null, state, text, reason, unchangedIn, false);
     }
 
     @Test
@@ -149,24 +151,41 @@ class OrderCodecTest {
         assertEquals(unchanged, giver.decode(master.encode(unchanged), 1));
     }
 
-    /** Release 0.7.0 has a zero there, or the end of its longest text. A later one may have more reasons. */
     @Test
-    void shouldFindTheReasonOfAnotherRelease() {
-        String text = "The pool has no host 7.";
-        assertEquals(Reason.NO_SUCH_HOST, reasonWithLastByte(answer(State.REFUSED, text, Reason.BUSY, 0), 0, 0));
-        assertEquals(
-                Reason.BREAKS_FAILOVER_PLAN, reasonWithLastByte(answer(State.DONE, "Mind.", Reason.NONE, 0), 0, 0));
-        assertEquals(
-                Reason.NO_SUCH_HOST,
-                reasonWithLastByte(answer(State.REFUSED, text + "x".repeat(999), Reason.BUSY, 0), 'x', 1));
-        assertEquals(Reason.OTHER, reasonWithLastByte(answer(State.REFUSED, text, Reason.BUSY, 0), 200, 0));
+    void shouldKnowABusyPoolWhateverTheTextSays() {
+        CommandPacket order = CommandPacket.of(0, 1, 9, 4, Ticket.NONE, new PoolCommand.EnableHa(true));
+        for (Refusal sent : List.of(Refusal.POOL_BUSY, Refusal.TOO_MANY_COMMANDS, Refusal.MASTER_NOT_READY)) {
+            CommandResult reworded = CommandResult.refused(sent.of()).withSentence("x".repeat(999));
+            CommandResult received = giver.decode(master.encode(order.answer(TICKET, reworded)), 1)
+                    .result();
+
+            assertEquals(Reason.BUSY, received.reason());
+            assertEquals(sent == Refusal.POOL_BUSY, received.is(Refusal.POOL_BUSY));
+        }
     }
 
-    private Reason reasonWithLastByte(CommandPacket answer, int value, int longer) {
+    @Test
+    void shouldAgreeWithTheLastReleaseOnABusyPool() {
+        String sentByIt = "Nothing is commanded while the heartbeat disk is away or the hosts settle who is in the"
+                + " liveset; try again in a moment.";
+        String expectedByIt = "The pool cannot accept commands while it is handling a failure or the statefile is"
+                + " unavailable. Try again in a moment.";
+        CommandResult received = giver.decode(master.encode(answer(State.REFUSED, sentByIt, Reason.BUSY, 0)), 1)
+                .result();
+
+        assertTrue(received.is(Refusal.POOL_BUSY));
+        assertEquals(expectedByIt, received.sentence());
+    }
+
+    @Test
+    void shouldTakeTheReasonOfALaterReleaseForOther() {
+        assertEquals(Reason.OTHER, reasonWithLastByte(answer(State.REFUSED, "No.", Reason.BUSY, 0), 200));
+    }
+
+    private Reason reasonWithLastByte(CommandPacket answer, int value) {
         try (CheckedMemory memory = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
             memory.copyFrom(master.encode(answer), 0);
             memory.putByte(CommandLayout.ANSWER_REASON, (byte) value);
-            memory.putInt(CommandLayout.CONTENT, memory.getInt(CommandLayout.CONTENT) + longer);
             KEYS.seal()
                     .put(
                             memory,

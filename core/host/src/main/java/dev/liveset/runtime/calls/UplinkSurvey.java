@@ -30,7 +30,7 @@ import java.util.function.Function;
  * all uplinks of the pool work, it only says once that it watches them.
  */
 final class UplinkSurvey {
-    /** A master of an older release refuses every report. */
+    /** A master of 0.8.0 refuses every report. */
     private static final long AFTER_REFUSAL_NANOS = 10_000_000_000L;
 
     /** The master acts on a VM's note even if the statefile has no room for it, but its successor does not know it. */
@@ -207,7 +207,7 @@ final class UplinkSurvey {
         return own.states().getOrDefault(id, State.UP) != State.UP;
     }
 
-    /** An older master merges a report into the VM's attributes before it refuses it. */
+    /** A master of 0.8.0 merges a report into the VM's attributes before it refuses it. */
     private static boolean fits(String pair, VmRecord record) {
         return record.attributes().text().getBytes(StandardCharsets.UTF_8).length + pair.length()
                 < Attributes.MAX_BYTES;

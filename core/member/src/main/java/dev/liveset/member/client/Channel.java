@@ -175,7 +175,7 @@ public final class Channel {
         try {
             List<Line> lines = Replies.parse(exchange(pool.get().addTo(request), deadlineNanos));
             if (!PoolIdentity.ends(lines)) {
-                throw new IOException("it runs a release before 0.7.0; upgrade every host to 0.7.0 first");
+                throw new IllegalArgumentException("it does not name its pool");
             }
             requireOurPool(lines, settlesPool.test(lines));
             return reader.apply(lines.subList(0, lines.size() - 1));

@@ -22,11 +22,6 @@ public record PoolIdentity(String name, String generation) {
         return pool == null ? UNKNOWN : new PoolIdentity(pool.name(), JournalCursor.generationOf(pool));
     }
 
-    /** Whether a call says which pool it is for, as every client since release 0.7.0 does. */
-    static boolean isIn(Line call) {
-        return call.has(GENERATION);
-    }
-
     static PoolIdentity in(Line line) {
         return new PoolIdentity(line.text(NAME), line.text(GENERATION));
     }

@@ -93,7 +93,6 @@ public final class ViewText {
                 .unless(-1L, "memory", host.memoryMib())
                 .unless(-1, "heartbeat-age", host.heartbeatAgeMillis())
                 .unless(-1, "statefile-age", host.statefileAgeMillis())
-                .flag("supports-maintenance", true) // Without it, a client of 0.7.0 takes the host for 0.1.0.
                 .all("other-guest", host.otherGuests())
                 .pairs("failed-move", host.failedMoves())
                 .build();

@@ -226,7 +226,7 @@ final class VmProcedures {
     private CompletableFuture<CommandResult> stopAndStart(VmId vm, boolean force) {
         return current.view().thenCompose(view -> {
             if (!isSettled(view)) {
-                return completedFuture(CommandResult.POOL_BUSY);
+                return completedFuture(CommandResult.refused(Refusal.POOL_BUSY.of()));
             }
             PoolPicture picture = view.picture();
             VmRecord record = picture.table().find(vm);
@@ -290,7 +290,7 @@ final class VmProcedures {
     CompletableFuture<CommandResult> evacuate(int host) {
         return current.view().thenCompose(view -> {
             if (!isSettled(view)) {
-                return completedFuture(CommandResult.POOL_BUSY);
+                return completedFuture(CommandResult.refused(Refusal.POOL_BUSY.of()));
             }
             if (view.isLivesetOnly()) {
                 return completedFuture(CommandResult.refused(

@@ -50,12 +50,7 @@ public final class Replies {
         List<String> texts = reply == null ? List.of() : reply.strip().lines().toList();
         String code = texts.isEmpty() ? "" : texts.get(0);
         boolean isWhole = texts.size() > 1 && texts.get(texts.size() - 1).equals(END);
-        if (code.equals("2") && texts.size() > 1 && !isWhole && !texts.get(1).startsWith(ERROR + "\t")) {
-            // A daemon that knows no clients answers in plain words.
-            throw new LivesetException(
-                    LivesetException.Code.INVALID_CONFIG,
-                    "The host does not take this request. It may run a release before 0.7.0. " + texts.get(1));
-        } else if (!isWhole || !code.matches("[012]")) {
+        if (!isWhole || !code.matches("[012]")) {
             throw new IOException("the reply is incomplete");
         }
         List<Line> lines =

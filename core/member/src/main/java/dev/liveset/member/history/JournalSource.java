@@ -38,7 +38,7 @@ public abstract class JournalSource extends Journal {
     private final Map<Object, JournalListener> listeners = new ConcurrentHashMap<>();
 
     /**
-     * Returns a part of the history. A client's host of release 0.7.0 returns every type.
+     * Returns a part of the history.
      *
      * @param hostOrVm null for all
      * @param types empty for all

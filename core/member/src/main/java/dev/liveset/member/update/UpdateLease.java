@@ -53,8 +53,8 @@ public final class UpdateLease {
     }
 
     /**
-     * Returns why the pool has not stored the note, or an empty string. An older master refuses it, and the update must
-     * work there too, since it may be what upgrades that master.
+     * Returns why the pool has not stored the note, or an empty string. A full statefile has no room for it, and the update
+     * must work there too.
      *
      * @throws LivesetException if another run has written its own
      */

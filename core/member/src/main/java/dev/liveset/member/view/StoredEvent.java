@@ -1,7 +1,6 @@
 package dev.liveset.member.view;
 
 import dev.liveset.Reason;
-import dev.liveset.answers.Refusal;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem;
@@ -101,10 +100,9 @@ public final class StoredEvent {
         return key;
     }
 
-    /** Release 0.7.0 has stored only the words. */
+    /** Releases before 0.8.0 have stored no reason. */
     private static Reason reason(JournalEntry entry, CommandResult.Status status) {
         return entry.constant(Field.CAUSE, Reason.values())
-                .orElseGet(() ->
-                        status == CommandResult.Status.DONE ? Reason.NONE : Refusal.reasonIn(entry.get(Field.DETAIL)));
+                .orElse(status == CommandResult.Status.DONE ? Reason.NONE : Reason.OTHER);
     }
 }

@@ -67,6 +67,7 @@ class OnePoolTest {
     private Member namesake;
 
     @BeforeAll
+    @SuppressWarnings("deprecation")
     void start(@TempDir Path root) throws IOException {
         List<CompletableFuture<Member>> members = new ArrayList<>();
         for (String name : List.of("office", "lab", "office")) {
@@ -91,8 +92,7 @@ class OnePoolTest {
         return request -> member.answer(request).get();
     }
 
-    /** Stands for a release before 0.7.0, which does not name its pool. */
-    private static PoolClient.Transport toOlder(Member member) {
+    private static PoolClient.Transport toNameless(Member member) {
         return request -> member.answer(request).get().replaceFirst("(?m)^identity\t.*\n", "");
     }
 
@@ -262,25 +262,18 @@ class OnePoolTest {
     }
 
     @Test
-    void shouldSkipAHostThatIsTooOldAndSayWhy() {
-        Map<String, PoolClient.Transport> hosts = new LinkedHashMap<>(Map.of("older", toOlder(office)));
+    void shouldSkipAHostThatDoesNotNameItsPool() {
+        Map<String, PoolClient.Transport> hosts = new LinkedHashMap<>(Map.of("nameless", toNameless(office)));
         UUID vm = UUID.randomUUID();
         try (PoolClient pool = PoolClient.builder().hosts(() -> hosts).build()) {
             CommandResult refused = add(pool, vm);
             assertEquals(CommandResult.Status.REFUSED, refused.status());
-            assertTrue(refused.sentence().contains("upgrade every host to 0.7.0"), refused::sentence);
+            assertTrue(refused.sentence().contains("does not name its pool"), refused::sentence);
             assertTrue(office.view().join().vm(vm).isEmpty());
 
-            hosts.put("upgraded", to(office));
+            hosts.put("sound", to(office));
             add(pool, vm).orThrow();
         }
-    }
-
-    @Test
-    void shouldTellAClientThatItIsTooOld() {
-        String reply = office.answer("call\thost id").join();
-
-        assertTrue(reply.startsWith("2\n") && reply.contains("Upgrade it to 0.7.0"), reply);
     }
 
     @Test

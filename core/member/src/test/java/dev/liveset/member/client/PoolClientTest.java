@@ -219,26 +219,6 @@ class PoolClientTest {
     }
 
     @Test
-    void shouldReadAPlannedOutageRiskAsAHostOfTheLastReleaseSendsIt() {
-        Finding risk = Finding.of(Problem.Code.OUTAGE_NOT_TOLERATED, "An outage would reset the pool.", "Wait.");
-        String sent = ValueText.of("problem", risk.asPlanned()).toString();
-        assertTrue(sent.contains("key=outage\t"), sent);
-
-        Problem received = ValueText.problem(Line.parse(sent.replace("key=outage", "key=outage planned")));
-        assertEquals(risk.key(), received.key());
-        assertFalse(received.isAlert());
-    }
-
-    @Test
-    void shouldSayThatADaemonIsTooOld() {
-        try (PoolClient pool = PoolClient.over(request -> "2\nThere is no command 'call'.\n")) {
-            Throwable failure =
-                    assertThrows(CompletionException.class, pool.operations().poolOn()::join);
-            assertTrue(failure.getMessage().contains("before 0.7.0"), failure::toString);
-        }
-    }
-
-    @Test
     void shouldRelayOnlyTheRequestsOfClients() {
         try (PoolClient pool = PoolClient.over(request -> "0\nend")) {
             assertTrue(pool.answer("host\tend-now").join().startsWith("2\n"));

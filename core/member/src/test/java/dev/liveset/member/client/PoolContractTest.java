@@ -323,8 +323,9 @@ class PoolContractTest {
         operations.add(id, "planned-" + kind, 1, Map.of()).join().orThrow();
         operations.start(id, second.id).done().join().orThrow();
 
-        List<MaintenancePlan> plans =
-                operations.planMaintenanceAnyway(List.of(second.id, first.id)).join();
+        List<MaintenancePlan> plans = operations
+                .planMaintenance(List.of(second.id, first.id), true, false)
+                .join();
 
         assertEquals(
                 List.of(second.id, first.id),

@@ -4,6 +4,7 @@ import static dev.liveset.member.lifecycle.Procedure.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandResult;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class ClosingTest {
     }
 
     private Step whileBusy(int seconds, Situation.Stage stage) {
-        return close.next(at(seconds, stage), first, CommandResult.POOL_BUSY);
+        return close.next(at(seconds, stage), first, CommandResult.refused(Refusal.POOL_BUSY.of()));
     }
 
     private void missTheAnswer() {

@@ -151,7 +151,7 @@ final class CommandIntake implements Command.Taker {
             lifecycle.answerAtTheEnd(id);
             lifecycle.suspendBy(untilNanos);
         } else {
-            link.answer(id, CommandResult.POOL_BUSY);
+            link.answer(id, CommandResult.refused(Refusal.POOL_BUSY.of()));
         }
     }
 

@@ -7,7 +7,6 @@ import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.table.VmRecovery;
-import dev.liveset.statefile.sections.HostSection;
 import java.util.List;
 
 /**
@@ -79,8 +78,7 @@ final class HeartbeatOutput {
         Effect.WriteSection write = statefile.takeWrite();
         if (write != null) {
             publisher.fill(write.section, nowNanos);
-            write.section.networkSigns |=
-                    HostSection.SINCE_0_7 | forecast.sign() | lease.signs() | regions.sign(recovery.awaitedHosts());
+            write.section.networkSigns |= forecast.sign() | lease.signs() | regions.sign(recovery.awaitedHosts());
             changes.beforeWrite(write.section);
             unwelcome = changes.unwelcomeHosts();
             quorum.deferJoins(changes.defersJoins());

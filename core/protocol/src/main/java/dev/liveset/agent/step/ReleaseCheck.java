@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ReleaseCheck {
     /** The first release that may run beside this one. */
-    public static final String OLDEST = "0.7.0";
+    public static final String OLDEST = "0.8.0";
 
     private final PoolConfig pool;
     private final int self;
@@ -54,7 +54,6 @@ public final class ReleaseCheck {
         moved = HostSet.contains(seen, host) && mark != marks[host] ? HostSet.with(moved, host) : moved;
         seen = HostSet.with(seen, host);
         marks[host] = mark;
-        // Release 0.7.0 leaves its flag out of the section that announces a reset.
         boolean isEnding = section.livesAtMostMillis > 0;
         boolean isMember = HostSet.contains(section.currentLiveset, host) && !section.excluded && !isEnding;
         if (isMember && (host == self || HostSet.contains(moved, host))) {
@@ -66,9 +65,9 @@ public final class ReleaseCheck {
         }
     }
 
-    /** xhad writes no trailer. */
+    /** Releases before {@link #OLDEST} write no number, and xhad writes no trailer. */
     private static boolean isOlder(HostSection section) {
-        return section.trailer && section.release == 0 && (section.networkSigns & HostSection.SINCE_0_7) == 0;
+        return section.trailer && section.release == 0;
     }
 
     /** Returns the other hosts whose last section is of an older release, whether or not they are running. */

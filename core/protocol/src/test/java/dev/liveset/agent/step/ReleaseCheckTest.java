@@ -33,7 +33,7 @@ class ReleaseCheckTest {
     }
 
     private void writeLastRelease(int host, long liveset) {
-        writeOlder(host, liveset).networkSigns = HostSection.SINCE_0_7;
+        writeOlder(host, liveset).release = 800;
     }
 
     private String read(long nowNanos) {
@@ -42,7 +42,7 @@ class ReleaseCheckTest {
     }
 
     private static String refusalFor(int host) {
-        return "Host " + POOL.host(host).name() + " runs a release before 0.7.0. Upgrade every host to 0.7.0 first.";
+        return "Host " + POOL.host(host).name() + " runs a release before 0.8.0. Upgrade every host to 0.8.0 first.";
     }
 
     @Test
@@ -113,9 +113,9 @@ class ReleaseCheckTest {
     static Stream<Consumer<HostSection>> soundSections() {
         return Stream.of(
                 ofXhad -> ofXhad.trailer = false,
-                ofLastRelease -> ofLastRelease.networkSigns = HostSection.SINCE_0_7,
+                ofLastRelease -> ofLastRelease.release = 800,
                 ofThisRelease -> ofThisRelease.release = HostSection.THIS_RELEASE,
-                farewellOfLastRelease -> farewellOfLastRelease.livesAtMostMillis = 900);
+                farewellOfOlder -> farewellOfOlder.livesAtMostMillis = 900);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.liveset.recovery.master;
 
 import dev.liveset.HostSet;
+import dev.liveset.answers.Refusal;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Placing;
@@ -52,7 +53,7 @@ final class MaintenanceCheck {
         HostDrain.Outcome outcome =
                 planning.ask(Planning.Stage.COMMANDS, host, () -> question(host, anyway, view), view, actions);
         if (outcome == null) {
-            return CommandResult.POOL_BUSY;
+            return CommandResult.refused(Refusal.POOL_BUSY.of());
         }
         List<HostDrain.Leaver> staying = outcome.staying().stream()
                 .filter(one -> one.vm().host() == host)

@@ -1,6 +1,7 @@
 package dev.liveset.recovery.table;
 
 import dev.liveset.Reason;
+import dev.liveset.answers.Refusal;
 import dev.liveset.recovery.CommandResult;
 
 /**
@@ -14,6 +15,7 @@ import dev.liveset.recovery.CommandResult;
  * @param sentence the explanation in an answer; may be empty
  * @param reason the reason or the warning in an answer
  * @param unchangedIn see {@code CommandResult.unchanged}, or 0
+ * @param isPoolBusy whether the answer is {@link Refusal#POOL_BUSY}
  */
 public record CommandPacket(
         int from,
@@ -25,7 +27,8 @@ public record CommandPacket(
         State state,
         String sentence,
         Reason reason,
-        long unchangedIn) {
+        long unchangedIn,
+        boolean isPoolBusy) {
     /** Proves that a command is recent. It holds the time of issue on the clock of the agent that checks it. */
     public record Ticket(long incarnation, long nanos) {
         public static final Ticket NONE = new Ticket(0, 0);
@@ -47,12 +50,12 @@ public record CommandPacket(
     /** Creates a packet that carries a command. */
     public static CommandPacket of(
             int from, int to, long incarnation, long number, Ticket ticket, PoolCommand command) {
-        return new CommandPacket(from, to, incarnation, number, ticket, command, null, "", Reason.NONE, 0);
+        return new CommandPacket(from, to, incarnation, number, ticket, command, null, "", Reason.NONE, 0, false);
     }
 
     /** Creates the answer to this command. */
     public CommandPacket answer(Ticket fresh, State outcome, String why) {
-        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, why, Reason.NONE, 0);
+        return new CommandPacket(to, from, incarnation, number, fresh, null, outcome, why, Reason.NONE, 0, false);
     }
 
     /** Creates the final answer to this command. */
@@ -60,11 +63,24 @@ public record CommandPacket(
         State outcome = State.valueOf(result.status().name());
         Reason code = result.warning().orElse(result.reason());
         return new CommandPacket(
-                to, from, incarnation, number, fresh, null, outcome, result.sentence(), code, result.unchangedIn());
+                to,
+                from,
+                incarnation,
+                number,
+                fresh,
+                null,
+                outcome,
+                result.sentence(),
+                code,
+                result.unchangedIn(),
+                result.is(Refusal.POOL_BUSY));
     }
 
     /** Returns the result in a final answer. */
     public CommandResult result() {
+        if (isPoolBusy) {
+            return CommandResult.refused(Refusal.POOL_BUSY.of());
+        }
         return state == State.DONE && unchangedIn > 0
                 ? CommandResult.unchanged(unchangedIn)
                 : new CommandResult(CommandResult.Status.valueOf(state.name()), reason, sentence);

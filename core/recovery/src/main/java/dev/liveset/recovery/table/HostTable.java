@@ -141,7 +141,7 @@ final class HostTable {
 
     private static CommandResult refusal(RecoveryView view) {
         return view.online && view.holdsLock()
-                ? CommandResult.POOL_BUSY
+                ? CommandResult.refused(Refusal.POOL_BUSY.of())
                 : new CommandResult(Status.NOT_MASTER, "This host is not the master; ask again in a few seconds.");
     }
 
@@ -156,7 +156,7 @@ final class HostTable {
                 && (on.host() < 0 || on.host() >= view.hostCount || HostSet.contains(view.vacant, on.host()))) {
             actions.answer(id, CommandResult.refused(Refusal.NO_HOST.of(on.host())));
         } else if (waiting.size() >= MAX_COMMANDS) {
-            actions.answer(id, CommandResult.POOL_BUSY);
+            actions.answer(id, CommandResult.refused(Refusal.POOL_BUSY.of()));
         } else {
             waiting.add(new Asked(id, command));
         }

@@ -40,7 +40,7 @@ final class Answers extends Checker {
     CompletableFuture<CommandResult> follow(VmOrder order, Goal goal, BooleanSupplier canAnswer) {
         CompletableFuture<CommandResult> done = order.done();
         BooleanSupplier isAccepted = () -> Console.resultOf(order.written())
-                        .getNow(CommandResult.POOL_BUSY)
+                        .getNow(CommandResult.refused("Not answered yet."))
                         .status()
                 == Status.DONE;
         watch(done, new Watch(goal, any -> isAccepted.getAsBoolean(), canAnswer));

@@ -68,6 +68,7 @@ final class StoredShapes {
         added(Claim.class, "largerMib", 0);
         added(CommandPacket.class, "reason", Reason.NONE);
         added(CommandPacket.class, "unchangedIn", 0L);
+        added(CommandPacket.class, "isPoolBusy", false);
         added(Event.VmStopped.class, "busy", false);
         added(FormerMessages.CommandGiven.class, "untilNanos", null);
         added(FormerMessages.CommandGiven.class, "packet", null);

@@ -99,7 +99,7 @@ public final class GivenConfig {
 
     /** Returns what an agent that starts now lacks, or null. */
     LastRelease lastRelease() {
-        int missingFlags = olderRelease > 0 ? -1 : losesGoodbyes > 0 ? LastRelease.GOODBYE : 0;
+        int missingFlags = olderRelease > 0 ? LastRelease.ALL_FLAGS : losesGoodbyes > 0 ? LastRelease.GOODBYE : 0;
         return lastRelease > 0 || missingFlags != 0 ? new LastRelease(missingFlags) : null;
     }
 

@@ -24,9 +24,6 @@ public final class HostSection {
     /** The {@link #release} that this code writes. */
     public static final int THIS_RELEASE = 900;
 
-    /** The network flag by which release 0.7.0 recognizes its own sections, and later ones. */
-    public static final int SINCE_0_7 = 1 << 17;
-
     /** The unsigned 32-bit sequence number that xhad uses. */
     public int sequence;
 

@@ -20,14 +20,15 @@ class ModulesTest {
     @Test
     void shouldFailOverWithItsOwnChannelAndHearNoHostWithAnotherTag() {
         try (TestPool pool = TestPool.of(3)) {
-            pool.eachHost((host, member) -> member.heartbeat(config -> new TaggedChannel(host.network(), 7)));
+            pool.eachHost(
+                    (host, member) -> member.heartbeatChannel((config, index) -> new TaggedChannel(host.network(), 7)));
             UUID vm = pool.startVm("db1", "h3");
             pool.play("power-off h3").runUntil(() -> pool.hostOf(vm).isPresent());
             assertEquals(2, pool.member("h1").live().size());
         }
         try (TestPool pool = TestPool.of(2)) {
-            pool.eachHost((host, member) -> member.heartbeat(
-                    config -> new TaggedChannel(host.network(), host.name().hashCode())));
+            pool.eachHost((host, member) -> member.heartbeatChannel((config, index) ->
+                    new TaggedChannel(host.network(), host.name().hashCode())));
             String message = assertThrows(AssertionError.class, pool::start).getMessage();
             assertTrue(message.contains("is not at rest"), message);
         }
@@ -38,9 +39,9 @@ class ModulesTest {
         AtomicBoolean degraded = new AtomicBoolean();
         List<String> events = new ArrayList<>();
         try (TestPool pool = TestPool.of(2)) {
-            pool.eachHost((host, member) -> member.statefiles(
-                            place -> new MonitoredDisk(host.openDisk(place), degraded::get))
-                    .customize(agent -> agent.listener(events::add)));
+            pool.eachHost(
+                    (host, member) -> member.statefiles(place -> new MonitoredDisk(host.openDisk(place), degraded::get))
+                            .customize(agent -> agent.listener(events::add)));
             pool.start();
             degraded.set(true);
             pool.run(Duration.ofSeconds(2));
@@ -96,7 +97,8 @@ class ModulesTest {
                 3,
                 5,
                 pool -> pool.allowExtraResets()
-                        .eachHost((host, member) -> member.heartbeat(config -> new TaggedChannel(host.network(), 7))
+                        .eachHost((host, member) -> member.heartbeatChannel(
+                                        (config, index) -> new TaggedChannel(host.network(), 7))
                                 .statefiles(place -> new MonitoredDisk(host.openDisk(place), () -> false))
                                 .fencingPolicy(new FenceWithoutStorage())
                                 .planner(new StandbyFirst("h3")))

@@ -148,7 +148,7 @@ public final class RunningHost {
         });
     }
 
-    /** A daemon of an older release cannot tell, and the socket is closed for a moment when the pool changes. */
+    /** A busy daemon may not tell, and the socket is closed for a moment when the pool changes. */
     private String activity() {
         try {
             return " " + answer("progress");
@@ -236,7 +236,7 @@ public final class RunningHost {
         }
     }
 
-    /** Prepares the restart of a daemon. A failure, as of an older release, is left to the checks that follow. */
+    /** Prepares the restart of a daemon. A failure is left to the checks that follow. */
     void pauseRebalancing() {
         try {
             withProgress(List.of("pool", "pause-rebalancing"));

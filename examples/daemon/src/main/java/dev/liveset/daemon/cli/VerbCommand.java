@@ -42,9 +42,6 @@ public final class VerbCommand implements Callable<Integer> {
 
     private CommandSpec describe() {
         spec.name(verb.names().get(0)).mixinStandardHelpOptions(true);
-        if (verb.words().size() > 1) {
-            spec.aliases(verb.names().stream().skip(1).toArray(String[]::new));
-        }
         host.mixInto(spec);
         Stream.of(Flag.values()).filter(verb::has).forEach(this::add);
         spec.usageMessage().description(help().toArray(String[]::new));
@@ -70,7 +67,9 @@ public final class VerbCommand implements Callable<Integer> {
         OptionSpec.Builder option =
                 flag == Flag.VERBOSE ? OptionSpec.builder("-v", flag.option()) : OptionSpec.builder(flag.option());
         option = flag == Flag.ID ? option.type(String.class).paramLabel("UUID") : option.type(boolean.class);
-        spec.addOption(option.description(flag.help(verb)).build());
+        spec.addOption(option.description(flag.help(verb))
+                .hidden(flag.help(verb).isEmpty())
+                .build());
     }
 
     /** All {@code ha} commands share one parser, because the name of a setting is a command too. */
@@ -99,7 +98,7 @@ public final class VerbCommand implements Callable<Integer> {
         List<String> words = new ArrayList<>(verb.words());
         words.addAll(List.of(parsed.matchedPositionalValue(0, new String[0])));
         if (parsed.hasMatchedOption(Flag.DRY_RUN.option())) {
-            // A daemon of an older release would ignore the option, but does not know this command.
+            // A plan takes several hosts, and never has to run on their machines.
             words.set(1, Verb.HOST_PLAN.words().get(1));
             return host.ask(request(
                     words,

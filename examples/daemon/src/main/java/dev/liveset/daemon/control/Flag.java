@@ -14,7 +14,8 @@ public enum Flag {
     FORCE("--force", "Cut the power of a guest that must stop, and is paused or does not shut down in time."),
     DRY_RUN("--dry-run", "Only show what would happen to each VM. With several hosts, each is emptied in turn."),
     ID("id=", "The host's id, which can be any UUID; a random one by default."),
-    EVACUATE("evacuate", "First migrate its VMs to other hosts, live if the hypervisor supports it."),
+    /** The former spelling of {@code host maintenance}. */
+    EVACUATE("evacuate", ""),
     FOR_REBOOT(
             "reboot", "Leave for a reboot, and rejoin afterwards. VMs that cannot migrate restart when there is room."),
     /** Asks for warnings and refusals only, because the sender confirms a command in its own way. */

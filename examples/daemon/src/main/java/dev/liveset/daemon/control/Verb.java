@@ -110,7 +110,7 @@ public enum Verb {
             "host-evacuate " + Xe.ANY_HOST),
     HOST_OFF(Needs.NOTHING, "host off [--evacuate] [--for-reboot] [--anyway] [--force] [--reach] [HOST]", """
             Takes a host out of the pool until 'liveset host on', so that its machine can be switched off.
-            The default is the local host. Refused while it runs VMs, unless --evacuate or --for-reboot is given."""),
+            The default is the local host. Refused while it runs VMs, unless --for-reboot is given."""),
     HOST_ON(Needs.NOTHING, "host on [--wait] [--reach] [HOST]", """
             Brings a host, by default the local one, back into the pool after 'host off' or 'host maintenance'.
             With --wait, it returns when the host is online and armed, and its VMs are back."""),

@@ -54,7 +54,7 @@ public final class Reports {
         return Reply.done(text.stripTrailing());
     }
 
-    /** The status does not depend on the advice, which an older host lacks, and which can take long in a large pool. */
+    /** The status does not depend on the advice, which can take long in a large pool. */
     private static String advice(Pool pool) {
         return pool.operations()
                 .rebalanceAdvice()

@@ -10,10 +10,16 @@ import picocli.CommandLine.Option;
 /** The options that supply the proof of a hardware watchdog, or accept one that is not fully proven. */
 public final class WatchdogOptions {
     @Option(
-            names = {"--watchdog-proof", "--drill-record"},
+            names = "--watchdog-proof",
             paramLabel = "FILE",
             description = "The record of the watchdog's fire drill (liveset watchdog drill).")
     private Path proof;
+
+    /** The former name of {@code --watchdog-proof}. */
+    @Option(names = "--drill-record", hidden = true)
+    void drillRecord(Path file) {
+        proof = file;
+    }
 
     @Option(
             names = "--accept",

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.VmId;
+import dev.liveset.answers.Refusal;
 import dev.liveset.io.libvirt.binding.Libvirt;
 import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.recovery.CommandResult;
@@ -105,7 +106,7 @@ class LibvirtDomainsTest {
         try (TestDriver driver = new TestDriver(directory);
                 LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
             define(driver, xml(""));
-            for (CommandResult answer : List.of(CommandResult.POOL_BUSY, lost)) {
+            for (CommandResult answer : List.of(CommandResult.refused(Refusal.POOL_BUSY.of()), lost)) {
                 DomainAdoption adoption = new DomainAdoption(setup, new FixedPool(true, answer));
 
                 LivesetException failure = assertThrows(LivesetException.class, () -> adoption.unprotect(VM, false));
