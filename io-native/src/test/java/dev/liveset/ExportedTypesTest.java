@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** The API is what the guides and the samples show, and what the signatures of that need. */
 class ExportedTypesTest {
-    private static final int MOST_TYPES = 220;
+    private static final int MOST_TYPES = 225;
     private static final Path ROOT = Path.of("..");
 
     private static final List<String> GUIDES = List.of("README.md", "core/docs/embed", "core/docs/operate");

@@ -103,8 +103,7 @@ final class MeasuredHost implements Machine {
         if (recorder != null) {
             recorder.close();
         }
-        recorder = new HostRecorder(
-                directory, subject, HostRecorder.Mode.WITHOUT_NAMES, this::wallClockMillis, System.out::println);
+        recorder = new HostRecorder(directory, subject, false, this::wallClockMillis, System.out::println);
     }
 
     void powerOff() {

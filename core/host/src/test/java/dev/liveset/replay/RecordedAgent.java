@@ -6,6 +6,7 @@ import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.HostAgent;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.runtime.RecorderMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ public final class RecordedAgent implements AutoCloseable {
             AgentConfig config,
             RecoverySettings settings,
             boolean keepsVms,
-            HostRecorder.Mode mode,
+            RecorderMode mode,
             long fileNanos) {
         files = new RecordingFiles(directory, config.incarnation());
         SegmentSink taker = new SegmentSink() {
@@ -44,7 +45,7 @@ public final class RecordedAgent implements AutoCloseable {
         };
         HostRecorder.Subject subject =
                 new HostRecorder.Subject(agent, config, settings, keepsVms, SearchingPlanner.class.getName(), "");
-        segments = new SegmentWriter(subject, mode, taker, fileNanos, () -> 0, trouble -> {
+        segments = new SegmentWriter(subject, mode == RecorderMode.EVERYTHING, taker, fileNanos, () -> 0, trouble -> {
             throw new AssertionError(trouble);
         });
     }

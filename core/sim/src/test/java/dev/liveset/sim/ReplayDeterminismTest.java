@@ -13,8 +13,8 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.VmSetting;
-import dev.liveset.replay.HostRecorder;
 import dev.liveset.replay.RecordedAgent;
+import dev.liveset.runtime.RecorderMode;
 import dev.liveset.sim.checkers.Checkers;
 import dev.liveset.sim.faults.AgentRestarts;
 import dev.liveset.sim.faults.ManualVmActions;
@@ -56,7 +56,7 @@ class ReplayDeterminismTest {
     @Test
     void shouldDecideTheSameAgainFromAnyBeginning() throws Exception {
         for (int seed = 0; seed < SCHEDULES; seed++) {
-            HostRecorder.Mode mode = seed % 2 == 0 ? HostRecorder.Mode.WITHOUT_NAMES : HostRecorder.Mode.EVERYTHING;
+            RecorderMode mode = seed % 2 == 0 ? RecorderMode.WITHOUT_NAMES : RecorderMode.EVERYTHING;
             PoolConfig pool = SimPools.fast(2 + seed % 3);
             Path folder = Files.createDirectory(directory.resolve("seed" + seed));
             Schedule drawn = Schedule.random(pool, SimSettings.rough(), seed);
@@ -84,7 +84,7 @@ class ReplayDeterminismTest {
         Schedule schedule = new Schedule(
                 SimPools.fast(2), SimSettings.calm(), 1, Plot.SCATTERED, Timeline.parse(timeline, 2), 130_000_000_000L);
 
-        record(schedule, HostRecorder.Mode.WITHOUT_NAMES, directory);
+        record(schedule, RecorderMode.WITHOUT_NAMES, directory);
         replayAll(directory);
 
         assertEquals(6, newDisks);
@@ -110,7 +110,7 @@ class ReplayDeterminismTest {
 
         record(
                 schedule,
-                HostRecorder.Mode.WITHOUT_NAMES,
+                RecorderMode.WITHOUT_NAMES,
                 directory,
                 pool -> pool.queue().at(20_000_000_000L, () -> pool.operator().give(turnOn, FILE_NANOS)));
 
@@ -123,7 +123,7 @@ class ReplayDeterminismTest {
                 "0 live-moves", "0 power-on h1", "0 power-on h2", "3 enable-ha", "3 define-vm 1", "3 start-vm 1 h1");
         Schedule schedule = new Schedule(
                 SimPools.fast(2), SimSettings.calm(), 1, Plot.SCATTERED, Timeline.parse(timeline, 2), 45_000_000_000L);
-        for (HostRecorder.Mode mode : List.of(HostRecorder.Mode.EVERYTHING, HostRecorder.Mode.WITHOUT_NAMES)) {
+        for (RecorderMode mode : List.of(RecorderMode.EVERYTHING, RecorderMode.WITHOUT_NAMES)) {
             Path folder = Files.createDirectory(directory.resolve(mode.name()));
             record(schedule, mode, folder, pool -> {
                 pool.queue().at(20_000_000_000L, () -> report(pool, new VmMobility("payroll is saved", "")));
@@ -132,7 +132,7 @@ class ReplayDeterminismTest {
             });
 
             replayAll(folder);
-            assertEquals(mode == HostRecorder.Mode.EVERYTHING, mentions(folder, "payroll"), mode::name);
+            assertEquals(mode == RecorderMode.EVERYTHING, mentions(folder, "payroll"), mode::name);
         }
     }
 
@@ -152,11 +152,11 @@ class ReplayDeterminismTest {
         return seen.toString().contains(word);
     }
 
-    private void record(Schedule schedule, HostRecorder.Mode mode, Path folder) {
+    private void record(Schedule schedule, RecorderMode mode, Path folder) {
         record(schedule, mode, folder, pool -> {});
     }
 
-    private void record(Schedule schedule, HostRecorder.Mode mode, Path folder, Consumer<SimPool> setUp) {
+    private void record(Schedule schedule, RecorderMode mode, Path folder, Consumer<SimPool> setUp) {
         List<RecordedAgent> agents = new ArrayList<>();
         try (SimPool pool = new SimPool(schedule.pool(), schedule.settings(), schedule.seed(), false)) {
             pool.births().watchBy((agent, config, settings) -> {
@@ -203,7 +203,7 @@ class ReplayDeterminismTest {
 
     @Test
     void shouldRefuseWhatIsDamagedAndReadWhatCameToTheDisk() throws Exception {
-        record(Schedule.random(SimPools.fast(2), SimSettings.rough(), 3), HostRecorder.Mode.WITHOUT_NAMES, directory);
+        record(Schedule.random(SimPools.fast(2), SimSettings.rough(), 3), RecorderMode.WITHOUT_NAMES, directory);
         Path path = Recording.ofLastLife(directory.resolve("host0")).get(0);
         long whole = Recording.read(path).replay((at, event, effects) -> {}).steps();
         byte[] bytes = Files.readAllBytes(path);

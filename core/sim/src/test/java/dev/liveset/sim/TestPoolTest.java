@@ -170,8 +170,8 @@ class TestPoolTest {
     void shouldRunOrdersReadinessChecksAndChangesOfTheMemberInVirtualTime() {
         List<String> checked = new ArrayList<>();
         try (TestPool pool = TestPool.of(3)) {
-            pool.eachHost((host, member) -> member.customize(
-                    agent -> HostBuilder.of(agent).readiness(vm -> checked.add(vm.name()), Duration.ofSeconds(2))));
+            pool.eachHost((host, member) ->
+                    member.customize(agent -> agent.readiness(vm -> checked.add(vm.name()), Duration.ofSeconds(2))));
             UUID vm = pool.startVm("db1", "h3");
             Member member = pool.member("h1");
             CommandResult moved = pool.await(

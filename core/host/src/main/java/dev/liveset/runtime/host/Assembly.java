@@ -21,6 +21,7 @@ import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.RecoverySettings;
+import dev.liveset.runtime.VmDeadlines;
 import dev.liveset.runtime.calls.CallDeadlines;
 import dev.liveset.runtime.calls.EmbedderCalls;
 import dev.liveset.runtime.calls.HealthCalls;

@@ -17,12 +17,14 @@ import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.table.PoolLink;
-import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.Monitoring;
+import dev.liveset.runtime.ReadinessCheck;
+import dev.liveset.runtime.RecorderMode;
 import dev.liveset.runtime.Scheduler;
 import dev.liveset.runtime.UdpHeartbeatChannel;
+import dev.liveset.runtime.VmDeadlines;
 import dev.liveset.runtime.calls.NoOpHypervisor;
 import dev.liveset.runtime.support.EventText;
 import dev.liveset.runtime.support.KeptDisks;
@@ -101,7 +103,7 @@ public final class HostBuilder extends LivesetHost.Builder {
 
     private Duration readyLimit = Duration.ZERO;
     private Monitoring monitoring = Monitoring.DEFAULTS;
-    private HostRecorder.Mode recorder = HostRecorder.Mode.WITHOUT_NAMES;
+    private RecorderMode recorder = RecorderMode.WITHOUT_NAMES;
 
     /** Returns the whole builder behind the one that a member shows to its application. */
     public static HostBuilder of(LivesetHost.Builder shown) {
@@ -378,9 +380,9 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
-    /** Sets the timeouts for calls to the hypervisor. The default is {@link VmDeadlines#USUAL}. */
+    @Override
     public HostBuilder vmDeadlines(VmDeadlines deadlines) {
-        vmDeadlines = deadlines;
+        vmDeadlines = Objects.requireNonNull(deadlines, "deadlines");
         return this;
     }
 
@@ -390,19 +392,12 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
-    /**
-     * Sets a readiness check for VMs that have just started. A VM is not started until the VMs before it in the
-     * restart order have passed the check. Without a check, those earlier VMs only have to be running.
-     *
-     * @param check the readiness check
-     * @param limit the time after which a running VM counts as ready anyway; from 1 ms to one minute, which is the
-     *     longest that the pool waits for a start
-     */
+    @Override
     public HostBuilder readiness(ReadinessCheck check, Duration limit) {
         readiness = Objects.requireNonNull(check, "check");
         if (limit.toMillis() < 1 || limit.compareTo(Duration.ofMinutes(1)) > 0) {
             throw new IllegalArgumentException(
-                    "the wait for a VM to be ready must be a minute at most, but it is " + limit);
+                    "the wait for a VM to be ready must be from 1 ms to one minute, but it is " + limit);
         }
         readyLimit = limit;
         return this;
@@ -414,12 +409,8 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
-    /**
-     * Sets which of the agent's inputs are recorded, so that {@code liveset replay} can explain its decisions
-     * later. The last ten minutes of input are kept in the state directory. By default, everything except VM names
-     * is recorded.
-     */
-    public HostBuilder recorder(HostRecorder.Mode mode) {
+    @Override
+    public HostBuilder recorder(RecorderMode mode) {
         recorder = Objects.requireNonNull(mode, "mode");
         return this;
     }

@@ -13,9 +13,11 @@ import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.table.PoolLink;
-import dev.liveset.replay.HostRecorder;
 import dev.liveset.runtime.Monitoring;
+import dev.liveset.runtime.ReadinessCheck;
+import dev.liveset.runtime.RecorderMode;
 import dev.liveset.runtime.Scheduler;
+import dev.liveset.runtime.VmDeadlines;
 import dev.liveset.runtime.support.HostPorts;
 import dev.liveset.runtime.support.KeptDisks;
 import dev.liveset.statefile.StatefileVdi;
@@ -78,7 +80,7 @@ record HostSpec(
         ReadinessCheck readiness,
         Duration readyLimit,
         Monitoring monitoring,
-        HostRecorder.Mode recorder) {
+        RecorderMode recorder) {
     /** The settings that the disks and configuration changes need. */
     HostPorts ports() {
         return new HostPorts(

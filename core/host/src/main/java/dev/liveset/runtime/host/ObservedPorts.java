@@ -7,6 +7,7 @@ import dev.liveset.fencing.PowerReport;
 import dev.liveset.observer.Fate;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.Probe;
+import dev.liveset.runtime.ReadinessCheck;
 import dev.liveset.runtime.support.ApplicationErrors;
 
 /** Calls the application's optional ports, and reports their exceptions before passing them on. */
@@ -45,7 +46,8 @@ record ObservedPorts(HostSpec spec, ApplicationErrors errors) implements HealthP
     }
 
     boolean isReady(VmRecord vm) throws Exception {
-        return errors.call("The readiness check", () -> spec.readiness().isReady(vm));
+        ReadinessCheck check = spec.readiness();
+        return errors.call("The readiness check", () -> check.isReady(vm));
     }
 
     boolean run(Probe probe) throws Exception {

@@ -12,6 +12,7 @@ import dev.liveset.recovery.table.RecoverySettings;
 import dev.liveset.recovery.table.TableRecovery;
 import dev.liveset.recovery.table.VmRecovery;
 import dev.liveset.replay.HostRecorder;
+import dev.liveset.runtime.RecorderMode;
 import dev.liveset.runtime.calls.BlockingHypervisor;
 import dev.liveset.runtime.calls.ConfirmedStops;
 import dev.liveset.runtime.calls.HypervisorPort;
@@ -180,7 +181,7 @@ final class RealMachine implements Machine {
         VmRecovery recovery = recovery(config, settings, modules.planner);
         agent = new HostAgent(config, recovery, QuorumRules.OURS, modules.policy);
         boolean keepsVms = recovery instanceof TableRecovery;
-        if (spec.recorder() == HostRecorder.Mode.NOTHING) {
+        if (spec.recorder() == RecorderMode.NOTHING) {
             return agent::step;
         }
         String planner = spec.planner().getClass().getName();
@@ -188,7 +189,8 @@ final class RealMachine implements Machine {
                 ? ""
                 : spec.fencingPolicy().getClass().getName();
         HostRecorder.Subject subject = new HostRecorder.Subject(agent, config, settings, keepsVms, planner, policy);
-        recorder = new HostRecorder(spec.stateDirectory(), subject, spec.recorder(), this::wallClockMillis, log::warn);
+        boolean keepsNames = spec.recorder() == RecorderMode.EVERYTHING;
+        recorder = new HostRecorder(spec.stateDirectory(), subject, keepsNames, this::wallClockMillis, log::warn);
         directory.beforeClose(recorder::close);
         return recorder::step;
     }

@@ -17,7 +17,7 @@ import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.recovery.table.CallOutcome;
-import dev.liveset.runtime.host.VmDeadlines;
+import dev.liveset.runtime.VmDeadlines;
 import dev.liveset.runtime.support.DirectExecutor;
 import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;

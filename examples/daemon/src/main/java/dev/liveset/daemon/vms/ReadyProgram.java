@@ -4,7 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.daemon.support.Amounts;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.runtime.host.ReadinessCheck;
+import dev.liveset.runtime.ReadinessCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

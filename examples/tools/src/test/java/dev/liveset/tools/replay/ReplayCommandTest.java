@@ -117,8 +117,7 @@ class ReplayCommandTest {
                 end(recorders.get(own));
                 HostRecorder.Subject subject =
                         new HostRecorder.Subject(agent, config, settings, true, SearchingPlanner.class.getName(), "");
-                HostRecorder recorder =
-                        new HostRecorder(own, subject, HostRecorder.Mode.WITHOUT_NAMES, () -> 0, Assertions::fail);
+                HostRecorder recorder = new HostRecorder(own, subject, false, () -> 0, Assertions::fail);
                 recorders.put(own, recorder);
                 return recorder::step;
             });

@@ -1,6 +1,7 @@
-package dev.liveset.runtime.host;
+package dev.liveset.runtime;
 
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The timeouts for calls to a {@link dev.liveset.recovery.Hypervisor}; all must be positive. If a call times out, its
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param move the timeout for a live migration, for each 64 GiB of the VM's memory or part of that. A VM's
  *     {@link dev.liveset.recovery.Attribute#MIGRATION_TIMEOUT} replaces it.
  */
+@NullMarked
 public record VmDeadlines(Duration look, Duration start, Duration stop, Duration move) {
     /** The defaults: 10 s to list the VMs, 60 s to start, 2 min to stop, and 30 min to migrate. */
     public static final VmDeadlines USUAL = new VmDeadlines(
@@ -25,6 +27,11 @@ public record VmDeadlines(Duration look, Duration start, Duration stop, Duration
                         "each deadline of the hypervisor must be positive, but one is " + each);
             }
         }
+    }
+
+    /** Returns a copy with another timeout for starting a VM. */
+    public VmDeadlines withStart(Duration other) {
+        return new VmDeadlines(look, other, stop, move);
     }
 
     /** Returns the same timeout for every kind of call. */

@@ -1,11 +1,13 @@
-package dev.liveset.runtime.host;
+package dev.liveset.runtime;
 
 import dev.liveset.recovery.VmRecord;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Checks whether a newly started VM is ready for use, for example whether its database accepts connections. VMs later
  * in the restart order wait until the VM is ready.
  */
+@NullMarked
 @FunctionalInterface
 public interface ReadinessCheck {
     /**
