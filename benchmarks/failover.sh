@@ -20,7 +20,7 @@ make_disk() (
     : >status
     apt-get install -qq -y --download-only --no-install-recommends -o Dir::State::status="$PEER/status" \
         -o Dir::Cache::archives="$PEER/packages" -o Debug::NoLocking=1 -o APT::Sandbox::User="$(id -un)" \
-        pacemaker pacemaker-cli-utils corosync sbd qemu-utils >/dev/null
+        pacemaker pacemaker-cli-utils corosync sbd qemu-utils util-linux >/dev/null
     for package in packages/*.deb; do
         dpkg-deb -x "$package" tree
     done

@@ -7,8 +7,7 @@ advised() { sed -n "s/.*: \($1.*\)/\1/p" "$RUN/doctor" | grep -m1 . || fail "doc
 
 break_beta() {
     make_guest lun
-    sed -i "s|type='file'|type='block'|; s|file='[^']*'|dev='/dev/disk/by-id/scsi-360000000000000000e00000000010001'|" \
-        "$RUN/nfs/lun.xml"
+    on_share "sed -i \"s|type='file'|type='block'|; s|file='[^']*'|dev='$LUN'|\" lun.xml"
     on beta "virsh define /srv/nfs/lun.xml && liveset vm protect lun"
     on beta "systemctl disable liveset && systemctl enable libvirt-guests && sed -i /nas:/d /etc/fstab &&
         iscsiadm -m node -o update -n node.startup -v manual && rm /var/lib/liveset/drill /etc/libvirt/hooks/qemu.d/liveset"
@@ -49,7 +48,7 @@ step_advice() {
 
 # This fence agent leaves its order on the share, and the step below carries it out.
 install_fence_agent() {
-    cat >"$RUN/nfs/fence" <<'END'
+    put fence <<'END'
 #!/bin/sh
 action=$(sed -n 's/^action=//p')
 if [ "$action" = status ]; then
@@ -72,9 +71,9 @@ step_power_drill() {
     on beta "liveset host maintenance && sync"
     on alpha "$command" &
     drill=$!
-    await "the agent cuts the power" .2 grep -qx off "$RUN/nfs/power"
+    await "the agent cuts the power" .2 on_share "grep -qx off power"
     power_off beta
-    await "the agent restores the power" .2 grep -qx on "$RUN/nfs/power"
+    await "the agent restores the power" .2 on_share "grep -qx on power"
     power_on beta
     wait $drill
     await_boot beta "${machine_boots[beta]}"

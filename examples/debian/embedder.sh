@@ -9,8 +9,8 @@ build_example() {
         "$here/../../README.md" >"$classes/HaHost.java"
     javac --release 17 -proc:none -cp "$BUILD/liveset.jar" -d "$classes" "$classes/HaHost.java" \
         "$here/../src/test/resources/machines/Operator.java"
-    jar --create --file "$RUN/nfs/example.jar" -C "$classes" .
-    cp "$here/../consumer/ha-host.service" "$RUN/nfs/"
+    jar --create --file "$RUN/example.jar" -C "$classes" .
+    put_files . "$BUILD/liveset.jar" "$RUN/example.jar" "$here/../consumer/ha-host.service"
 }
 
 # The optimizing compiler would take most of an emulated machine's only CPU, and the daemon's jar logs only on request.
@@ -37,8 +37,7 @@ has_protected() { remote "$1" "journalctl -q -o cat -b -u ha-host | grep -q 'ord
 step_embedder_set_up() {
     build_example
     make_guest db1 /mnt/shared
-    mkdir -p "$RUN/nfs/domains"
-    sed "s|</name>|&<uuid>$EMBEDDED_VM</uuid>|" "$RUN/nfs/db1.xml" >"$RUN/nfs/embedded.xml"
+    on_share "mkdir -p domains && sed 's|</name>|&<uuid>$EMBEDDED_VM</uuid>|' db1.xml >embedded.xml"
     together install_example
     together await_armed
     on beta "virsh define /mnt/shared/embedded.xml && virsh start db1"

@@ -5,7 +5,7 @@ readonly KUBERNETES_JAR=${LIVESET_KUBERNETES_JAR:-$KUBERNETES/target/liveset-kub
 
 # An API server that knows no node. The agent then lets the kubelet start, so that it can create its node.
 start_api_server() {
-    local files=$RUN/nfs/kubernetes
+    local files=$RUN/kubernetes
     end_process api-server
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -addext subjectAltName=IP:10.0.0.254 \
         -keyout "$RUN/api.key" -out "$files/ca.crt" 2>/dev/null
@@ -16,7 +16,7 @@ start_api_server() {
 }
 
 write_stand_ins() {
-    local files=$RUN/nfs/kubernetes
+    local files=$RUN/kubernetes
     # Like runc, it makes the slice and the pod's scope without default dependencies, so no shutdown stops them.
     # The pod's trap starts no program, because systemd would end that too.
     cat >"$files/kubelet" <<'END'
@@ -50,7 +50,7 @@ END
 runs_pod() { remote alpha systemctl --quiet is-active pod.scope </dev/null; }
 
 step_kubernetes() {
-    local files=$RUN/nfs/kubernetes boots
+    local files=$RUN/kubernetes boots
     # A node has no daemon, so alpha gets a fresh disk.
     together power_off
     rm -f "$RUN/alpha.qcow2"
@@ -66,6 +66,8 @@ step_kubernetes() {
     openssl rand -hex 32 >"$files/key"
     write_stand_ins
     start_api_server
+    on_share "rm -rf kubernetes && mkdir kubernetes"
+    put_files kubernetes "$files"/*
     mount_share alpha
     on alpha "cd /srv/nfs/kubernetes &&
         install -m 644 kubelet liveset-kubernetes.jar /usr/local/lib &&

@@ -1,11 +1,13 @@
-# Up to three Debian machines under QEMU, and their storage server, all in one network namespace.
+# Up to three Debian machines under QEMU, and their storage (see nas.sh), all in one network namespace.
 # The pool uses 10.0.0.N and the storage 10.0.1.N. The test logs in through 10.0.2.N, which is never unplugged.
 
 readonly MACHINES=(alpha beta gamma)
 readonly HOSTS=("${MACHINES[@]:0:${LIVESET_DEBIAN_HOSTS:-3}}")
-declare -rA NUMBER=([alpha]=1 [beta]=2 [gamma]=3)
+declare -rA NUMBER=([alpha]=1 [beta]=2 [gamma]=3 [nas]=253)
 readonly NETNS=liveset-debian
 readonly RUN=$WORK/run
+# The default of Linux's NFS server, in seconds.
+readonly LEASE=90
 
 inside() { ip netns exec $NETNS "$@"; }
 
@@ -44,27 +46,29 @@ power_off() {
     end_process "$1"
 }
 
+# usage: power_on HOST [QEMU-OPTION...]
 power_on() {
-    local host=$1 n=${NUMBER[$1]} cards=() names=(network storage test) i
+    local host=$1 n=${NUMBER[$1]} cards=() names=(network storage test) i kernel
+    kernel=$WORK/$(<"$RUN/kernel")
     # These options only make the emulated machine faster. With norandmaps, QEMU translates each library just once.
     local fast="audit=0 norandmaps cryptomgr.notests tsc=reliable clocksource=tsc nowatchdog preempt=none
         8250.nr_uarts=1 systemd.show_status=error init_on_alloc=0 mitigations=off no_timer_check
         modprobe.blacklist=iTCO_wdt,lpc_ich,i2c_i801,ahci,psmouse,pcspkr,drm,kvm_amd"
     for i in 0 1 2; do
         cards+=(-netdev "tap,id=net$i,ifname=$host$i,script=no,downscript=no"
-            -device "virtio-net-pci,id=${names[i]},netdev=net$i,mac=52:54:00:00:0$i:0$n,romfile=")
+            -device "virtio-net-pci,id=${names[i]},netdev=net$i,mac=52:54:00:00:0$i:$(printf %02x "$n"),romfile=")
     done
     hang_up "$host"
     [[ -e $RUN/$host.qcow2 ]] || qemu-img create -q -f qcow2 -F raw -b "$WORK/debian.img" "$RUN/$host.qcow2"
     # One CPU only: with two, the JVM crashes in its compiled code under QEMU 7.2.
-    inside qemu-system-x86_64 -name "$host" -uuid "00000000-0000-4000-8000-00000000010$n" -nodefaults -display none \
+    inside qemu-system-x86_64 -name "$host" -uuid "00000000-0000-4000-8000-000000000$((100 + n))" -nodefaults -display none \
         -daemonize -pidfile "$RUN/$host.pid" -machine q35 -accel tcg,tb-size=512 -cpu qemu64 -smp 1 -m 1536 \
-        -kernel "$WORK/vmlinux" -initrd "$WORK/initrd.img" -append "root=/dev/vda ro host=$host number=$n console=ttyS0
+        -kernel "$kernel.vmlinux" -initrd "$kernel.initrd" -append "root=/dev/vda ro host=$host number=$n console=ttyS0
             loglevel=4 net.ifnames=0 systemd.default_timeout_start_sec=300 $fast" \
         -drive "file=$RUN/$host.qcow2,if=virtio,cache=unsafe" -device virtio-rng-pci "${cards[@]}" \
         -device i6300esb -global ICH9-LPC.noreboot=true -action watchdog=reset \
         -chardev "file,id=console,path=$RUN/$host.console,append=on" -serial chardev:console \
-        -monitor "unix:$RUN/$host.monitor,server=on,wait=off"
+        -monitor "unix:$RUN/$host.monitor,server=on,wait=off" "${@:2}"
 }
 
 make_networks() {
@@ -75,46 +79,11 @@ make_networks() {
         inside ip link add "br$n" type bridge
         inside ip address add "10.0.$n.254/24" dev "br$n"
         inside ip link set "br$n" up
-        for host in "${HOSTS[@]}"; do
+        for host in "${HOSTS[@]}" nas; do
             inside ip tuntap add "$host$n" mode tap
             inside ip link set "$host$n" master "br$n" up
         done
     done
-}
-
-# usage: start_storage [LEASE-SECONDS]
-# NFS and iSCSI. The servers get their own /run, so that they cannot meet a service of the real machine.
-start_storage() {
-    local lease=${1:-20}
-    mkdir -p "$RUN/nfs" "$RUN/ganesha"
-    truncate -s 64M "$RUN/lun"
-    cat >"$RUN/ganesha.conf" <<END
-NFS_CORE_PARAM { Protocols = 3, 4; Enable_NLM = false; Enable_RQUOTA = false; Mount_Path_Pseudo = true; }
-NFSv4 { Lease_Lifetime = $lease; Grace_Period = $((lease + 5)); RecoveryRoot = "$RUN/ganesha"; Only_Numeric_Owners = true; }
-EXPORT { Export_Id = 1; Path = "$RUN/nfs"; Pseudo = /export/pool; Access_Type = RW; Squash = No_Root_Squash;
-         SecType = sys; Attr_Expiration_Time = 0; FSAL { Name = VFS; } }
-END
-    inside unshare --mount sh -e -s "$RUN" >>"$RUN/storage.log" 2>&1 <<'END'
-mount -t tmpfs none /run
-mkdir /run/tgtd /run/rpcbind
-cd "$1"
-setsid rpcbind -f & echo $! >rpcbind.pid
-timeout 10 sh -c 'until rpcinfo -p; do sleep .1; done'
-setsid ganesha.nfsd -F -f ganesha.conf -L "$1/ganesha.log" -p /run/ganesha.pid & echo $! >ganesha.pid
-setsid tgtd -f --iscsi portal=10.0.1.254:3260 & echo $! >tgtd.pid
-for try in 1 2 3 4 5 6 7 8 9; do
-    sleep 1
-    tgtadm --mode target --op new --tid 1 -T iqn.2026-01.test.pool:storage && break
-done
-tgtadm --mode logicalunit --op new --tid 1 --lun 1 -b "$1/lun"
-tgtadm --mode target --op bind --tid 1 -I ALL
-END
-}
-
-stop_storage() {
-    end_process ganesha
-    end_process rpcbind
-    end_process tgtd
 }
 
 stop_everything() {
@@ -125,11 +94,11 @@ stop_everything() {
     if [[ -e /run/netns/$NETNS ]]; then ip netns delete $NETNS; fi
 }
 
-# usage: make_guest NAME [MOUNT]   Makes the disk NAME.img and the libvirt definition NAME.xml in /srv/nfs.
+# usage: make_guest NAME [MOUNT [CACHE]]   Makes the disk NAME.img and the libvirt definition NAME.xml in /srv/nfs.
 make_guest() {
-    install -m666 "$WORK/guest.bin" "$RUN/nfs/$1.img"
-    truncate -s 1M "$RUN/nfs/$1.img"
-    cat >"$RUN/nfs/$1.xml" <<END
+    share "cat >$1.img && truncate -s 1M $1.img && chmod 666 $1.img" <"$WORK/guest.bin"
+    locate_counters "$1"
+    put "$1.xml" <<END
 <domain type='qemu'>
   <name>$1</name>
   <memory unit='MiB'>16</memory>
@@ -137,7 +106,7 @@ make_guest() {
   <features><acpi/></features>
   <devices>
     <disk type='file'>
-      <driver name='qemu' type='raw' cache='none'/><source file='${2:-/srv/nfs}/$1.img'/>
+      <driver name='qemu' type='raw' cache='${3:-none}'/><source file='${2:-/srv/nfs}/$1.img'/>
       <target dev='vda' bus='virtio'/>
     </disk>
     <controller type='usb' model='none'/>
@@ -145,10 +114,4 @@ make_guest() {
   </devices>
 </domain>
 END
-}
-
-# usage: counter GUEST boots|ticks|clashes   What the guest itself has written to its disk; see guest.s.
-counter() {
-    local -A offset=([boots]=512 [ticks]=516 [clashes]=520)
-    od -An -tu4 -j"${offset[$2]}" -N4 "$RUN/nfs/$1.img" | tr -d ' '
 }

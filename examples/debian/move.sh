@@ -12,12 +12,12 @@ step_second_guest() {
     expect 0
 }
 
-# usage: has_changed FILE CHECKSUM
-has_changed() { [[ $(cksum <"$1") != "$2" ]]; }
+# usage: lun_has_changed CHECKSUM
+lun_has_changed() { [[ $(cksum <"$RUN/lun") != "$1" ]]; }
 
 # "Change the statefile, policy or timings". The pool must then do without the old disk.
 step_move_to_iscsi() {
-    local old=$RUN/nfs/liveset/statefile second_boots second_home left
+    local second_boots second_home left
     second_boots=$(counter db2 boots)
     second_home=$(host_of db2)
     watch_guest db1
@@ -26,10 +26,10 @@ step_move_to_iscsi() {
     await_healthy alpha
     together on "liveset ha timings | grep -F $LUN"
 
-    left=$(cksum <"$old")
-    await "the hosts write to the LUN" 1 has_changed "$RUN/lun" "$(cksum <"$RUN/lun")"
+    left=$(on_share "cksum liveset/statefile")
+    await "the hosts write to the LUN" 1 lun_has_changed "$(cksum <"$RUN/lun")"
     pause 10 "the old disk is watched"
-    ! has_changed "$old" "$left" || fail "a host still writes to the old disk"
+    [[ $(on_share "cksum liveset/statefile") == "$left" ]] || fail "a host still writes to the old disk"
 
     together on "sed -i 's|^statefile *=.*|statefile = $LUN|' /etc/liveset.conf &&
         grep -qxF 'statefile = $LUN' /etc/liveset.conf && sync"

@@ -12,12 +12,6 @@ restart_nfs_server() {
     start_storage
 }
 
-restart_storage_switch() {
-    together cable storage off
-    pause 60 "the storage switch is down"
-    together cable storage on
-}
-
 step_nfs_restart() {
     watch_guest db1
     restart_nfs_server
@@ -57,35 +51,90 @@ step_image_locks() {
 
 # usage: finds_locked HOST FILE   Whether another machine has a lock on that file of the share.
 finds_locked() {
-    [[ -e $RUN/nfs/$2 ]] && remote "$1" "flock -n -s -E 75 /srv/nfs/$2 true; test \$? = 75" </dev/null
+    on_share "test -e $2" && remote "$1" "flock -n -s -E 75 /srv/nfs/$2 true; test \$? = 75" </dev/null
 }
 
 # Whether the guest's host has published its NFS client name, and has locked that file.
 has_witness() {
     local file
-    file=$(cd "$RUN/nfs" && grep -ls " $home\$" liveset/domains/.clients/*) && finds_locked "$other" "$file"
+    file=$(on_share "grep -ls ' $home\$' liveset/domains/.clients/*") && finds_locked "$other" "$file"
 }
 
 await_witness() {
     await "$home has published its NFS client name" 5 has_witness
 }
 
-# The server that step_boot has started has a lease of 90 s. A guest that writes sooner cannot have waited for it.
-step_long_lease_cut() {
+# A second guest beside db1, with QEMU's default cache. Linux's server treats its image differently.
+step_cached_guest() {
     watch_guest db1
-    on "$home" "grep -o 'lease_time=90' /proc/self/mountstats"
-    await_witness
-    cut_power db1
-    say "MEASURED: with a lease of 90 s, the guest writes again $failover_millis ms after a power cut"
-    on "$other" "! journalctl -q -b -u liveset | grep 'could not be released'"
-    ((failover_millis < 85000)) || fail "the guest has waited for the lease"
+    make_guest cached /srv/nfs writeback
+    on "$home" "virsh define /srv/nfs/cached.xml && virsh start cached"
+    await "cached runs" .5 has_passed cached boots 0
+    on "$home" "liveset vm protect cached"
+    await_healthy "$other"
+    expect 0
 }
+
+# usage: expect_cached_guest BOOTS   The second guest has booted that often in all, writes, and has met no second instance.
+expect_cached_guest() {
+    await "cached writes" .5 has_passed cached ticks "$(counter cached ticks)"
+    (($(counter cached boots) == $1)) || fail "cached has booted $(counter cached boots) times, not $1"
+    (($(counter cached clashes) == 0)) || fail "two instances of cached wrote to its disk"
+}
+
+# The host stays off until both guests write again, because its next mount would free their images too.
+step_lease_cut() {
+    local cached_boots cut_millis
+    watch_guest db1
+    cached_boots=$(counter cached boots)
+    on "$home" "grep -o 'lease_time=$LEASE' /proc/self/mountstats && pgrep -f '[g]uest=cached,'"
+    await_witness
+    uses_ganesha || on nas "grep -h 'type: deleg' /proc/fs/nfsd/clients/*/states || echo no delegations"
+    cut_millis=$(now_millis)
+    power_off "$home"
+    await_guest_restart
+    say "MEASURED: db1 writes again $(($(now_millis) - cut_millis)) ms after a power cut"
+    await "cached runs again" .5 has_passed cached boots "$cached_boots"
+    say "MEASURED: both guests write again $(($(now_millis) - cut_millis)) ms after a power cut"
+    # The hosts write to the statefile all the time, so the lease begins with the cut.
+    (($(now_millis) - cut_millis < (LEASE - 5) * 1000)) || fail "a guest has waited for the lease"
+    on "$other" "! journalctl -q -b -u liveset | grep 'could not be released'"
+    power_on "$home"
+    await_rejoin
+    expect 1 "$home"
+    expect_moved
+    expect_cached_guest $((cached_boots + 1))
+}
+
+# All hosts lose the storage for longer than the lease, and the guests' host gets it back last. Linux's server keeps the
+# locks of an absent host until somebody else wants one of its files, so the guests go on. Ganesha drops them, so the
+# pool must restart the guests.
+step_long_outage() {
+    local cached_boots restarts=0 ticks
+    ! uses_ganesha || restarts=1
+    watch_guest db1
+    cached_boots=$(counter cached boots)
+    together cable storage off
+    pause $((LEASE + 30)) "the storage switch is down"
+    cable "$other" storage on
+    await "$other has the storage again" 1 has_storage "$other"
+    pause 3 "only $other has the storage"
+    cable "$home" storage on
+    ticks=$(counter db1 ticks)
+    await "db1 writes again" .5 has_passed db1 ticks $((ticks + 3))
+    await "cached writes again" .5 has_passed cached ticks $(($(counter cached ticks) + 3))
+    await_healthy "$other"
+    expect $restarts
+    expect_cached_guest $((cached_boots + restarts))
+}
+
+has_storage() { remote "$1" "timeout 5 stat -f /srv/nfs" </dev/null >/dev/null; }
 
 # The power returns at once, so the machine mounts the share at about the time of the failover. It then locks a file, as
 # a guest outside the pool would. The server would drop that lock if a report of the old boot's end came too late.
 step_quick_boots() {
     local delay
-    cat >"$RUN/nfs/early-lock.service" <<'END'
+    put early-lock.service <<'END'
 [Unit]
 RequiresMountsFor=/srv/nfs
 [Service]
@@ -97,7 +146,7 @@ END
     for delay in 0 3 6; do
         watch_guest db1
         await_witness
-        rm -f "$RUN/nfs/$home.lock"
+        on "$home" "rm -f /srv/nfs/$home.lock"
         power_off "$home"
         pause $delay "$home is off"
         power_on "$home"
@@ -109,26 +158,4 @@ END
         expect 1 "$home"
     done
     together on "systemctl disable --now early-lock && sync"
-}
-
-# usage: measure_outage FUNCTION   Says whether the guest writes again. Only a reset or a second writer is a failure.
-measure_outage() {
-    local began ticks
-    watch_guest db1
-    "$1"
-    began=$SECONDS ticks=$(counter db1 ticks)
-    until has_passed db1 ticks "$((ticks + 1))" || ((SECONDS - began > 120)); do sleep .5; done
-    if has_passed db1 ticks "$((ticks + 1))" && (($(counter db1 boots) == guest_boots)); then
-        say "MEASURED: with NFSv4, the guest survives $1, and writes again after $((SECONDS - began)) s"
-    else
-        say "MEASURED: with NFSv4, the guest does not survive $1"
-        on "$home" "virsh domstate --reason db1; virsh domblkerror db1; dmesg | grep -i nfs | tail -3"
-    fi
-    expect_no_harm
-}
-
-# Since the blackout, the server's lease is 20 s.
-step_nfs4_outages() {
-    measure_outage restart_nfs_server
-    measure_outage restart_storage_switch
 }
