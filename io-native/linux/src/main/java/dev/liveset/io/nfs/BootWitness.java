@@ -36,12 +36,14 @@ final class BootWitness implements AutoCloseable {
     private static final int MODE = 02600;
 
     private static final int LONGEST_TEXT = 1_024;
+    private static final int FIRST_SIGNAL_STATUS = 128;
 
     private record Held(Path file, NfsClient client, Process holder) {}
 
     private final Path root;
     private final Path directory;
     private final String ending;
+    private final String hold;
     private final Consumer<String> warnings;
 
     private Optional<String> published = Optional.empty();
@@ -56,6 +58,12 @@ final class BootWitness implements AutoCloseable {
      * @param ending follows the incarnation in the file's name; empty, or a hyphen and more
      */
     BootWitness(Path root, Path directory, String ending, Consumer<String> warnings) {
+        this(root, directory, ending, warnings, HOLD);
+    }
+
+    /** @param hold the shell command that locks the file {@code $0} */
+    BootWitness(Path root, Path directory, String ending, Consumer<String> warnings, String hold) {
+        this.hold = hold;
         this.root = root;
         this.directory = directory;
         this.ending = ending;
@@ -85,22 +93,33 @@ final class BootWitness implements AutoCloseable {
         published = incarnation;
         checkedNanos = nowNanos;
         if (isSame && isStillLocked()) {
+            hasWarned = false;
             return;
         }
+        unlockable().ifPresent(file -> warnOnce("the program flock of util-linux is missing, or cannot lock " + file));
         unlock();
         Optional<NfsClient> client = incarnation.flatMap(any -> ownClient());
         try {
             if (client.isPresent()) {
                 publish(incarnation.get(), client.get());
             }
-            hasWarned = false;
         } catch (IOException e) {
-            if (!hasWarned) {
-                warnings.accept("If this host fails, its VMs must wait until its NFS lease ends, because " + directory
-                        + " cannot be written: " + IoReason.of(e) + ".");
-            }
-            hasWarned = true;
+            warnOnce(directory + " cannot be written: " + IoReason.of(e));
         }
+    }
+
+    private void warnOnce(String cause) {
+        if (!hasWarned) {
+            warnings.accept("If this host fails, its VMs must wait until its NFS lease ends, because " + cause + ".");
+        }
+        hasWarned = true;
+    }
+
+    /** Returns the witness whose holder has ended by itself. One that a signal has ended is simply replaced. */
+    private Optional<Path> unlockable() {
+        return Optional.ofNullable(held)
+                .filter(now -> !now.holder.isAlive() && now.holder.exitValue() < FIRST_SIGNAL_STATUS)
+                .map(Held::file);
     }
 
     private boolean isStillLocked() {
@@ -131,7 +150,7 @@ final class BootWitness implements AutoCloseable {
         byte[] text = client.text().getBytes(StandardCharsets.ISO_8859_1);
         AtomicFiles.publish(
                 file, draft -> Files.setAttribute(SharedFile.write(draft, text), "unix:mode", MODE), draft -> {});
-        Process holder = new ProcessBuilder("/bin/sh", "-c", HOLD, file.toString())
+        Process holder = new ProcessBuilder("/bin/sh", "-c", hold, file.toString())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -97,6 +97,26 @@ class BootWitnessTest {
     }
 
     @Test
+    void shouldWarnOnceIfTheProgramThatLocksIsMissing() {
+        try (BootWitness lacking = new BootWitness(root, directory, "", warnings::add, "exit 127")) {
+            // A check that comes before the holder has ended only replaces it.
+            for (int check = 0; check < 5 || warnings.isEmpty(); check++) {
+                lacking.update(incarnation, check * BootWitness.CHECK_NANOS);
+                ProcessHandle.current()
+                        .children()
+                        .filter(BootWitnessTest::isFailingHolder)
+                        .forEach(holder -> holder.onExit().join());
+            }
+        }
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.get(0).contains("flock of util-linux is missing"), warnings::toString);
+    }
+
+    private static boolean isFailingHolder(ProcessHandle child) {
+        return child.info().commandLine().orElse("").contains("exit 127");
+    }
+
+    @Test
     void shouldWarnOnceWhileItCannotPublish() throws IOException {
         Files.createFile(directory);
         witness.update(incarnation, 0);
