@@ -54,7 +54,7 @@ class OperatingIT {
         List<String> page = Files.readAllLines(PAGE.resolveSibling("SETUP.md"));
         blocks = new ArrayList<>();
         boolean inside = false;
-        for (String line : page.subList(page.indexOf(HEADING), page.indexOf("## Set up a pool"))) {
+        for (String line : page.subList(page.indexOf(HEADING), page.indexOf("## Prepare the storage and ssh"))) {
             if (line.startsWith("    ")) {
                 String text = line.substring(4) + "\n";
                 blocks.add(inside ? blocks.remove(blocks.size() - 1) + text : text);
@@ -222,8 +222,7 @@ class OperatingIT {
         assertEquals(List.of("reboot", "poweroff"), Files.readAllLines(directory.resolve("pool/power")));
 
         shell.done("cd pool && kill -9 $(cat beta.pid)");
-        shell.done(
-                "cd pool; liveset host --config pool.conf --name beta --state-dir beta >>beta.log 2>&1 & echo $! >beta.pid");
+        shell.done("cd pool; liveset host --config beta.conf >>beta.log 2>&1 & echo $! >beta.pid");
         await("liveset xe host-param-get uuid=beta param-name=enabled --state-dir alpha", "true\n"::equals);
         order(directory.resolve("pool"), "alpha", "vm migrate web beta");
     }
