@@ -1,5 +1,7 @@
 package dev.liveset.replay;
 
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.PoolTable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
@@ -46,6 +48,11 @@ public final class ImageWriter {
 
     private Class<?> lastImmutable;
 
+    /** The VMs that are written as {@link #changes}; null unless a table is being written. */
+    private List<VmRecord> changed;
+
+    private TableChanges changes;
+
     /** @param pseudonyms replaces text about VMs; null to write it unchanged */
     ImageWriter(Pseudonyms pseudonyms) {
         this.pseudonyms = pseudonyms;
@@ -67,6 +74,18 @@ public final class ImageWriter {
             return new SplitImage(write(root), immutable, forAnotherThread());
         } finally {
             listed = null;
+        }
+    }
+
+    /** Serializes an object that holds the table, of whose VMs only the changes are stored. */
+    byte[] write(Object root, PoolTable table, TableChanges since) {
+        changed = table.vms();
+        changes = since;
+        try {
+            return write(root);
+        } finally {
+            changed = null;
+            changes = null;
         }
     }
 
@@ -129,9 +148,12 @@ public final class ImageWriter {
         return type == lastImmutable;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void writeNew(Object part, boolean ofVms) {
         Class<?> type = part.getClass();
-        if (ClassShape.isOurs(type)) {
+        if (part == changed) {
+            runs(changes.next(changed), ofVms);
+        } else if (ClassShape.isOurs(type)) {
             object(part);
         } else if (type.isArray()) {
             array(part, ofVms);
@@ -169,6 +191,18 @@ public final class ImageWriter {
             room(Integer.BYTES).putInt(address.getPort());
         } else {
             mark(ObjectTag.FOREIGN);
+        }
+    }
+
+    private void runs(List<TableChanges.Run> runs, boolean ofVms) {
+        mark(ObjectTag.CHANGES);
+        room(Integer.BYTES).putInt(runs.size());
+        for (TableChanges.Run run : runs) {
+            room(3 * Integer.BYTES)
+                    .putInt(run.from())
+                    .putInt(run.kept())
+                    .putInt(run.added().size());
+            run.added().forEach(vm -> write(vm, ofVms));
         }
     }
 

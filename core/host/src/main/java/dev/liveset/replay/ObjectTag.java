@@ -38,7 +38,9 @@ public enum ObjectTag {
     /** Starts an image in two parts: the image of a list of immutable objects, then the image itself. */
     SPLIT,
     /** An immutable object, by its index in that list. */
-    LISTED;
+    LISTED,
+    /** The VMs of a pool table, as changes to those of the last table with this tag in the same file. */
+    CHANGES;
 
     private static final ObjectTag[] ALL = values();
 

@@ -25,7 +25,7 @@ public final class RecordingFiles implements AutoCloseable {
     /** {@code lvrecord}, and the version of the format. */
     public static final long MAGIC = 0x6472_6F63_6572_766CL;
 
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
     public static final int HEAD_BYTES = 16;
 
     private static final int FILES_OF_A_LIFE = 3;
@@ -52,6 +52,9 @@ public final class RecordingFiles implements AutoCloseable {
     private final long start;
     private final Blocks blocks = new Blocks();
     private FileChannel file;
+    /** Begins anew with each file, which must replay when the earlier ones are gone. */
+    private TableChanges tables;
+
     private long bytes;
     private boolean isForced = true;
 
@@ -82,13 +85,14 @@ public final class RecordingFiles implements AutoCloseable {
             bytes = (long) HEAD_BYTES + blocks.write(ByteBuffer.wrap(segment.opening()), file);
         }
         if (file != null && !segment.isEmpty()) {
-            bytes += blocks.write(segment.content(), file);
+            bytes += blocks.write(segment.content(tables), file);
         }
         isForced = false;
     }
 
     private void next() throws IOException {
         closeFile();
+        tables = new TableChanges();
         Path path = directory.resolve("recording-" + start + "-" + firstFree() + ".lvr");
         file = PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         file.write(ByteBuffer.allocate(HEAD_BYTES)

@@ -21,6 +21,7 @@ import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.recovery.table.Stored;
+import dev.liveset.sim.replay.LastVms;
 import dev.liveset.sim.replay.SegmentReader;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
@@ -42,6 +43,10 @@ class SegmentTest {
     private final Random random = new Random(7);
     private final Segment segment = new Segment(HOSTS, 1 << 20);
     private final ImageWriter images = new ImageWriter(null);
+
+    private SegmentReader reader() {
+        return new SegmentReader(HOSTS, segment.content(new TableChanges()), new LastVms());
+    }
 
     @Test
     void shouldKeepEveryFieldOfWhatComesWithEveryBeat() throws Exception {
@@ -65,7 +70,7 @@ class SegmentTest {
         Event vms = new Event.VmsListed(Set.of(new VmId(3, 4), new VmId(-5, 6)));
         segment.add(14, vms, images);
 
-        SegmentReader reader = new SegmentReader(HOSTS, segment.content());
+        SegmentReader reader = reader();
         assertSame(
                 beat,
                 assertInstanceOf(Event.PacketReceived.class, reader.next()).message());
@@ -104,7 +109,7 @@ class SegmentTest {
         segment.begin(null);
         segment.add(1, said, images);
         segment.add(2, said, new ImageWriter(new Pseudonyms()));
-        SegmentReader reader = new SegmentReader(HOSTS, segment.content());
+        SegmentReader reader = reader();
         assertEquals(said, reader.next());
         Event.VmStarted hidden = assertInstanceOf(Event.VmStarted.class, reader.next());
         assertEquals(vm, hidden.vm());
@@ -127,7 +132,7 @@ class SegmentTest {
         }
         assertTrue(segment.left() > (1 << 20) - 100);
 
-        SegmentReader reader = new SegmentReader(HOSTS, segment.content());
+        SegmentReader reader = reader();
         for (int step = 0; step < events.size(); step++) {
             assertEquals(events.get(step), reader.next());
             assertEquals(step, reader.nowNanos());

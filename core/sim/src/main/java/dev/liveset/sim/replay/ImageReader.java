@@ -39,6 +39,9 @@ final class ImageReader {
 
     private static final Object NOT_YET = new Object();
 
+    /** More than any statefile holds. A few damaged changes could otherwise fill the heap. */
+    private static final int MOST_VMS = 1 << 20;
+
     /** Thrown for an image from a different release, whose agent has different fields. */
     static final class OtherReleaseException extends RuntimeException {
         OtherReleaseException(String type) {
@@ -47,6 +50,7 @@ final class ImageReader {
     }
 
     private final ByteBuffer in;
+    private final LastVms lastVms;
     private final List<Object> seen = new ArrayList<>();
     private final List<StoredShapes.Shape> shapes = new ArrayList<>();
     private final Set<Object> filled = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -54,6 +58,11 @@ final class ImageReader {
     private boolean hasOlderList;
 
     ImageReader(ByteBuffer in) {
+        this(in, new LastVms());
+    }
+
+    ImageReader(ByteBuffer in, LastVms lastVms) {
+        this.lastVms = lastVms;
         this.in = in.order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -120,6 +129,7 @@ final class ImageReader {
             case COLLECTION -> collection(there, number);
             case MAP -> map(there, number);
             case LIST -> Collections.unmodifiableList(fill(new ArrayList<>()));
+            case CHANGES -> changedVms();
             case SET -> Collections.unmodifiableSet(fill(new LinkedHashSet<>()));
             case FIXED_MAP -> Collections.unmodifiableMap(fill(new LinkedHashMap<>()));
             case OPTIONAL -> Optional.ofNullable(read(null));
@@ -129,6 +139,22 @@ final class ImageReader {
             case FOREIGN -> Objects.requireNonNull(there, "there is no code in this place");
             default -> throw new IllegalStateException("not made: " + mark);
         };
+    }
+
+    private List<Object> changedVms() {
+        List<Object> vms = new ArrayList<>();
+        for (int runs = length(3 * Integer.BYTES); runs > 0; runs--) {
+            int from = in.getInt();
+            vms.addAll(lastVms.records.subList(from, from + in.getInt()));
+            for (int added = length(1); added > 0; added--) {
+                vms.add(read(null));
+            }
+            if (vms.size() > MOST_VMS) {
+                throw new IllegalStateException("a table of " + vms.size() + " VMs");
+            }
+        }
+        lastVms.records = vms;
+        return Collections.unmodifiableList(vms);
     }
 
     private Object object(Object there, int number) {

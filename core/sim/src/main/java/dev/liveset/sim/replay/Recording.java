@@ -208,10 +208,11 @@ public final class Recording {
         int hosts = pool().hostCount();
         DecisionDigest decisions = new DecisionDigest(hosts);
         ByteBuffer rest = blocks.duplicate().order(ByteOrder.LITTLE_ENDIAN);
+        LastVms lastVms = new LastVms();
         long steps = 0;
         Instant at = began();
         for (ByteBuffer block = Blocks.read(rest); block != null; block = Blocks.read(rest)) {
-            SegmentReader segment = new SegmentReader(hosts, block);
+            SegmentReader segment = new SegmentReader(hosts, block, lastVms);
             for (Event event = next(segment); event != null; event = next(segment)) {
                 at = began().plus(Duration.ofNanos(segment.nowNanos() - opening.nowNanos()));
                 if (agent == null) {

@@ -19,6 +19,7 @@ public final class SegmentReader implements FieldCodec {
 
     private final int hosts;
     private final ByteBuffer bytes;
+    private final LastVms lastVms;
     private final HeartbeatMessage message = new HeartbeatMessage();
     private final Event.PacketReceived packet = new Event.PacketReceived(message);
     private final Event.SectionWritten written = new Event.SectionWritten();
@@ -26,7 +27,9 @@ public final class SegmentReader implements FieldCodec {
     private long beganNanos;
     private long nowNanos;
 
-    public SegmentReader(int hosts, ByteBuffer bytes) {
+    /** @param lastVms is shared by the readers of one file's segments, which must be read in order */
+    public SegmentReader(int hosts, ByteBuffer bytes, LastVms lastVms) {
+        this.lastVms = lastVms;
         this.hosts = hosts;
         this.bytes = bytes;
     }
@@ -71,7 +74,7 @@ public final class SegmentReader implements FieldCodec {
                 return written.with(next(false), next(0L));
             }
             case Segment.OTHER -> {
-                return (Event) new ImageReader(ByteBuffer.wrap(some())).read(null);
+                return (Event) new ImageReader(ByteBuffer.wrap(some()), lastVms).read(null);
             }
             case Segment.VMS -> {
                 Set<VmId> vms = new LinkedHashSet<>();
