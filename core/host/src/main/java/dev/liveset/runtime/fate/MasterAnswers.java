@@ -10,6 +10,7 @@ public final class MasterAnswers {
     private final BooleanSupplier hasEnded;
     private volatile long mastership = FateLink.NO_LOCK;
     private volatile long leaseEndNanos;
+    private volatile boolean backsAnotherMaster;
 
     public MasterAnswers(LongSupplier clock, BooleanSupplier hasEnded) {
         this.clock = clock;
@@ -24,6 +25,14 @@ public final class MasterAnswers {
         if (leaseEndNanos != agent.leaseEndNanos()) {
             leaseEndNanos = agent.leaseEndNanos();
         }
+        if (backsAnotherMaster != agent.backsAnotherMaster()) {
+            backsAnotherMaster = agent.backsAnotherMaster();
+        }
+    }
+
+    /** See {@link FateLink#backsAnotherMaster}. */
+    public boolean backsAnotherMaster() {
+        return backsAnotherMaster;
     }
 
     /** Returns the present {@link FateLink#mastership}. It reads the lease first, so an old one never gets a newer lease. */

@@ -198,6 +198,11 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
         return master.current();
     }
 
+    /** Returns whether another host is master, and needs no further write from this one to act as such. */
+    public boolean backsAnotherMaster() {
+        return master.backsAnotherMaster();
+    }
+
     /** Whether the pool has recorded that a watchdog ended this incarnation of the host with that index. */
     public boolean wasResetByWatchdog(int host, long incarnation) {
         return fates.wasResetByWatchdog(host, incarnation);

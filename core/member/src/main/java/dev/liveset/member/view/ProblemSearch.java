@@ -291,7 +291,8 @@ final class ProblemSearch {
                 && !isSwitchingWatchdog(host, manifest)
                 && !manifest.armed()
                 && !manifest.haOff()
-                && !picture.table().haOff()) {
+                && !picture.table().haOff()
+                && !manifest.isWithoutVms()) {
             add(
                     Code.HOST_UNARMED,
                     host,

@@ -17,6 +17,9 @@ public final class FateLink {
     private transient String outageWarning;
     private transient long mastership = NO_LOCK;
     private transient long leaseEndNanos;
+    private transient boolean backsAnotherMaster;
+    private transient long deadlineNanos;
+    private transient boolean rests;
 
     /** Creates the link for a machine with the given boot id, which is 0 if it is unknown. */
     public FateLink(long bootIdHigh, long bootIdLow) {
@@ -55,6 +58,30 @@ public final class FateLink {
      */
     public long mastership() {
         return mastership;
+    }
+
+    void backAnotherMaster(boolean backs) {
+        backsAnotherMaster = backs;
+    }
+
+    /** Returns whether another host is master, and needs no further write from this one to act as such. */
+    public boolean backsAnotherMaster() {
+        return backsAnotherMaster;
+    }
+
+    void liveUntil(long nanos, boolean isResting) {
+        deadlineNanos = nanos;
+        rests = isResting;
+    }
+
+    /** Returns the deadline of the dead-man switch, or 0 if the agent is not running under one. */
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    /** Returns whether the watchdog is stopped while the dead-man switch runs on, as when HA is off. */
+    public boolean rests() {
+        return rests;
     }
 
     /** Returns when the {@link #mastership} ends, unless the agent takes another step. */

@@ -1,17 +1,17 @@
 package dev.liveset.agent.step;
 
 import dev.liveset.agent.watchdog.Arming;
-import dev.liveset.quorum.roles.QuorumView;
+import dev.liveset.quorum.membership.RendezvousQuorum;
 import dev.liveset.recovery.table.LivesetOnlyRecovery;
 import dev.liveset.recovery.table.VmRecovery;
 
 /**
  * Tells the application whether this host is master, and until when (PROTOCOL.md §5, <i>Acting as master</i>). No
- * decision of the agent depends on it.
+ * decision of the agent depends on it. It also tells the runtime what a planned restart needs to know.
  */
 final class MasterLease {
     private final int self;
-    private final QuorumView quorum;
+    private final RendezvousQuorum quorum;
     private final VmRecovery recovery;
     private final Arming arming;
     private final Lifecycle lifecycle;
@@ -41,5 +41,10 @@ final class MasterLease {
             count++;
             out.lead(FateLink.NO_LOCK, endNanos);
         }
+        int master = quorum.master();
+        out.backAnotherMaster(
+                master >= 0 && master != self && quorum.hasShownGrant(master) && recovery.hasPromised(master));
+        boolean hasDeadline = lifecycle.is(AgentState.RUNNING) && !arming.doesWithout();
+        out.liveUntil(hasDeadline ? arming.deadMan().deadlineNanos() : 0, arming.rests());
     }
 }

@@ -53,11 +53,11 @@ public final class ReplacementRule {
             return null;
         } else if (status == null || !status.online()) {
             return "This host is still joining the pool. Try again when it is online.";
-        } else if (!status.statefileAccess() || status.sr2() || status.phase() != Phase.STARTED) {
-            return FAULT;
         }
-        long others = HostSet.without(status.liveset() & ~status.excluded(), status.host());
-        if (!HostSet.isSubset(others, status.hbdomain()) || note != null && missesHeartbeats(note, others)) {
+        String fault = fault(status);
+        if (fault != null) {
+            return fault;
+        } else if (note != null && missesHeartbeats(note, others(status))) {
             return NETWORK;
         }
         for (Claim claim : status.claims()) {
@@ -68,6 +68,18 @@ public final class ReplacementRule {
             }
         }
         return null;
+    }
+
+    /** Returns the fault that this member knows of and that planned work must wait for, or null. */
+    public static @Nullable String fault(PoolStatus status) {
+        if (!status.statefileAccess() || status.sr2() || status.phase() != Phase.STARTED) {
+            return FAULT;
+        }
+        return HostSet.isSubset(others(status), status.hbdomain()) ? null : NETWORK;
+    }
+
+    private static long others(PoolStatus status) {
+        return HostSet.without(status.liveset() & ~status.excluded(), status.host());
     }
 
     /**

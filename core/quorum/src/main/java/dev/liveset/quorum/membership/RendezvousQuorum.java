@@ -440,6 +440,11 @@ public final class RendezvousQuorum implements QuorumView {
         return hasLeft ? MasterLock.NOBODY : lock.holder();
     }
 
+    /** Returns whether this host has read back a section of its own that grants that host the master lock. */
+    public boolean hasShownGrant(int host) {
+        return HostSet.contains(state.seen.lockGrant[state.self], host);
+    }
+
     @Override
     public int weight() {
         return state.weight;

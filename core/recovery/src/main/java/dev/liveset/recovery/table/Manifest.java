@@ -119,6 +119,12 @@ public record Manifest(
         return knowsAttributes;
     }
 
+    /** Returns whether the host had neither a VM nor memory for one, in a pool whose VMs Liveset manages. */
+    public boolean isWithoutVms() {
+        boolean followsTables = incarnation > 0 && (mayClaim || promisedEpoch > 0);
+        return followsTables && memoryMib == 0 && claims.isEmpty() && foreign.isEmpty();
+    }
+
     /** Returns whether the host has left the pool with its VMs running, and means to return. */
     public boolean isSuspended() {
         return fitness.equals(Fitness.SUSPENDED);

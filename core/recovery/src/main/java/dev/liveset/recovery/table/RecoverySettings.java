@@ -77,6 +77,11 @@ public record RecoverySettings(
         return formerRegion > 0;
     }
 
+    /** Returns whether this host has no memory for VMs, so that no master ever assigns it one. */
+    public boolean takesNoVms() {
+        return memoryMib == 0;
+    }
+
     /** Returns the number of configured hosts. */
     public int hostCount() {
         return hostNames.size();

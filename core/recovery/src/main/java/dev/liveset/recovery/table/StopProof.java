@@ -18,7 +18,9 @@ public enum StopProof {
     /** The host is not armed, and may also use a permit that it has not answered. */
     UNARMED,
     /** The host's last manifest has not been read. */
-    UNKNOWN;
+    UNKNOWN,
+    /** The host is not armed, but ran no VMs, and its silence has outlasted any mastership. */
+    WITHOUT_VMS;
 
     /** Judges a host that is not confirmed off by its last manifest, and by whether its watchdog must have fired. */
     public static StopProof of(Manifest last, boolean isWaitOver) {

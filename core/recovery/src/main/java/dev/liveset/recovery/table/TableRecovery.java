@@ -1,6 +1,8 @@
 package dev.liveset.recovery.table;
 
+import dev.liveset.HostSet;
 import dev.liveset.VmId;
+import dev.liveset.recovery.Permit;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmSight;
@@ -332,9 +334,11 @@ public final class TableRecovery implements VmRecovery {
         if (table().epoch() == 0) {
             return StopProof.UNKNOWN;
         }
-        return table().vms().stream().anyMatch(regionCache.anyManifest(host)::mayRunUnarmed)
-                ? StopProof.UNARMED
-                : StopProof.LEFT;
+        if (table().vms().stream().anyMatch(regionCache.anyManifest(host)::mayRunUnarmed)) {
+            return StopProof.UNARMED;
+        }
+        boolean isWithoutVms = takesNoVms() && regionCache.anyManifest(host).manifest().isWithoutVms();
+        return isWithoutVms && HostSet.contains(view.silentHosts, host) ? StopProof.WITHOUT_VMS : StopProof.LEFT;
     }
 
     @Override
@@ -407,6 +411,17 @@ public final class TableRecovery implements VmRecovery {
     @Override
     public int planExistsFor() {
         return master.planExistsFor();
+    }
+
+    @Override
+    public boolean takesNoVms() {
+        return settings.takesNoVms();
+    }
+
+    @Override
+    public boolean hasPromised(int master) {
+        long epoch = own.durable() == null ? 0 : own.durable().manifest().promisedEpoch();
+        return epoch > 0 && Permit.epochMaster(epoch) == master;
     }
 
     @Override

@@ -201,6 +201,16 @@ public interface VmRecovery {
      */
     int planExistsFor();
 
+    /** Returns whether this host is in the pool only for the quorum's sake, and no VM is ever assigned to it. */
+    default boolean takesNoVms() {
+        return false;
+    }
+
+    /** Returns whether this host has durably promised an epoch of that master, or need not. */
+    default boolean hasPromised(int master) {
+        return true;
+    }
+
     /** Returns this host's epoch while it is master, once the members that can write have promised it. Otherwise 0. */
     default long masterEpoch() {
         return 0;
