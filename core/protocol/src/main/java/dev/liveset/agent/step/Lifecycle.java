@@ -99,8 +99,13 @@ final class Lifecycle {
             stay(departure.isOverdue(nowNanos) ? Departure.OVERDUE : Departure.VM_ARRIVED);
             return RuleBranch.LEAVE_CALLED_OFF;
         }
-        endIf(departure.advance(nowNanos, parts.recovery.durablyDisarmed() && parts.proof.mayDisarm()));
-        if (departure.saysGoodbye()) {
+        // A host that has not announced itself has no goodbye to write. Until its first manifest, it has claimed nothing.
+        boolean isUnseen = !parts.statefile.writes();
+        boolean mayDisarm = parts.recovery.durablyDisarmed() && parts.proof.mayDisarm();
+        endIf(departure.advance(nowNanos, mayDisarm || isUnseen && !parts.recovery.readyToJoin()));
+        if (isUnseen) {
+            onSectionWritten(true);
+        } else if (departure.saysGoodbye()) {
             parts.publisher.setExcluded(true);
             parts.quorum.sayGoodbye();
         }
