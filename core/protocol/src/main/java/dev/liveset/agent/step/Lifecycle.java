@@ -99,7 +99,8 @@ final class Lifecycle {
             stay(departure.isOverdue(nowNanos) ? Departure.OVERDUE : Departure.VM_ARRIVED);
             return RuleBranch.LEAVE_CALLED_OFF;
         }
-        // A host that has not announced itself has no goodbye to write. Until its first manifest, it has claimed nothing.
+        // A host that has not announced itself has no goodbye to write. Until its first manifest, it has claimed
+        // nothing.
         boolean isUnseen = !parts.statefile.writes();
         boolean mayDisarm = parts.recovery.durablyDisarmed() && parts.proof.mayDisarm();
         endIf(departure.advance(nowNanos, mayDisarm || isUnseen && !parts.recovery.readyToJoin()));

@@ -2,9 +2,9 @@ package dev.liveset.recovery.table;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
-import dev.liveset.recovery.Permit;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.local.AgentStart;
 import dev.liveset.recovery.local.ClaimLedger;
@@ -337,7 +337,8 @@ public final class TableRecovery implements VmRecovery {
         if (table().vms().stream().anyMatch(regionCache.anyManifest(host)::mayRunUnarmed)) {
             return StopProof.UNARMED;
         }
-        boolean isWithoutVms = takesNoVms() && regionCache.anyManifest(host).manifest().isWithoutVms();
+        boolean isWithoutVms =
+                takesNoVms() && regionCache.anyManifest(host).manifest().isWithoutVms();
         return isWithoutVms && HostSet.contains(view.silentHosts, host) ? StopProof.WITHOUT_VMS : StopProof.LEFT;
     }
 
