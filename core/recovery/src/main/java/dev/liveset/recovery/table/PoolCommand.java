@@ -61,6 +61,14 @@ public sealed interface PoolCommand {
         return new EditVm(carrier.withAttributes(Attributes.unmirrored(host)), Set.of(VmSetting.ATTRIBUTES));
     }
 
+    /** Returns the VM that the command is for, or null if it is for a host or the pool. */
+    static VmId vmOf(PoolCommand command) {
+        if (command instanceof NewVm add) {
+            return add.vm().vm();
+        }
+        return command instanceof OnVm on ? on.vm() : null;
+    }
+
     /** A command for a VM that the pool must have. */
     interface OnVm {
         VmId vm();
