@@ -47,7 +47,7 @@ final class RebalancingRest {
                 .map(why -> "Automatic rebalancing rests, because " + why + ".")
                 .orElse(
                         isForRoom
-                                ? "Automatic rebalancing begins once no VM is starting or moving."
+                                ? "Automatic rebalancing begins once no VM is starting or moving, and repeats a failed migration after two minutes."
                                 : "Automatic rebalancing begins once the pool has been quiet for five minutes.");
     }
 
@@ -88,14 +88,14 @@ final class RebalancingRest {
         } else if (picture.vms().get(move.vm()).state() != PoolPicture.VmState.RUNS
                 || !mobility.equals(VmMobility.FREE)) {
             why = "cannot migrate now";
-        } else if (!leftAlone.isEmpty()) {
+        } else if (!isForRoom && !leftAlone.isEmpty()) {
             why = "was placed by hand, or has failed to migrate, and is left alone for up to " + leftAlone
                     + " more minutes";
         } else if (!isForRoom && Moves.home(vm) >= 0) {
             why = "is due to return to " + picture.name(Moves.home(vm));
         } else if (HostSet.contains(departures.hostsLeftBy(move.vm()), move.to())) {
             why = "would go back to " + picture.name(move.to()) + ", from which the master has taken it";
-        } else if (HostTrouble.of(picture.table().hostAttributes(move.to())).isFailing()) {
+        } else if (HostTrouble.of(picture.table().hostAttributes(move.to())).isFailing(isForRoom)) {
             why = "would go to " + picture.name(move.to()) + ", which has failed again and again";
         }
         return why.isEmpty() ? Optional.empty() : Optional.of(vm.name() + " " + why);

@@ -57,7 +57,11 @@ final class MovePauses {
         table.note(VmNote.LEFT_ALONE, vm, Integer.toString(VM_MINUTES));
         change(
                 to,
-                old -> new HostTrouble(old.incarnation(), old.failures(), old.failedMigrations() + 1, HOST_MINUTES),
+                old -> new HostTrouble(
+                        old.incarnation(),
+                        old.failures(),
+                        Math.min(HostTrouble.FAILED_MIGRATIONS, old.failedMigrations() + 1),
+                        HOST_MINUTES),
                 view);
     }
 
@@ -69,10 +73,10 @@ final class MovePauses {
         return table.notes(VmNote.LEFT_ALONE).containsKey(vm);
     }
 
-    long failingHosts(RecoveryView view) {
+    long failingHosts(boolean isForRoom, RecoveryView view) {
         long failing = HostSet.EMPTY;
         for (int host = 0; host < view.hostCount; host++) {
-            if (of(host).isFailing()) {
+            if (of(host).isFailing(isForRoom)) {
                 failing = HostSet.with(failing, host);
             }
         }

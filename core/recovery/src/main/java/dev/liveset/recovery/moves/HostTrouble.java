@@ -13,7 +13,7 @@ public record HostTrouble(long incarnation, int failures, int failedMigrations, 
     /** A host gets no VMs after this many of its own failures, or this many failed migrations in a row. */
     public static final int FAILURES = 2;
 
-    private static final int FAILED_MIGRATIONS = 3;
+    public static final int FAILED_MIGRATIONS = 3;
 
     public static HostTrouble of(Attributes ofHost) {
         String note = ofHost.get(NOTE);
@@ -32,9 +32,9 @@ public record HostTrouble(long incarnation, int failures, int failedMigrations, 
         return Long.toHexString(incarnation) + ":" + failures + ":" + failedMigrations + ":" + minutes;
     }
 
-    /** Whether automatic rebalancing sends the host no VMs. */
-    public boolean isFailing() {
-        return failures >= FAILURES || failedMigrations >= FAILED_MIGRATIONS;
+    /** Whether automatic rebalancing sends the host no VMs. Failed migrations do not keep it from making room. */
+    public boolean isFailing(boolean isForRoom) {
+        return failures >= FAILURES || (!isForRoom && failedMigrations >= FAILED_MIGRATIONS);
     }
 
     public HostTrouble after(int passedMinutes) {
