@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * A client's calls to its host, each with a deadline. A command is first sent, which the host acknowledges at once with
- * a ticket, and its result is then fetched. So commands keep their order, and none waits for the end of another.
+ * a ticket, and its result is then fetched. So none waits for the end of another. {@link CommandLanes} keeps
+ * their order.
  */
 public final class Connection {
     public static final Duration LIMIT = Channel.LIMIT;
@@ -38,7 +39,8 @@ public final class Connection {
 
     private final Channels channels;
     private final ClientThreads callbacks;
-    private final ThreadPoolExecutor sender = DaemonThreads.pool("liveset-client-commands", 1, MAX_WAITING);
+    private final ThreadPoolExecutor sender = DaemonThreads.growing("liveset-client-commands");
+    private final CommandLanes lanes = new CommandLanes(sender);
     private final ThreadPoolExecutor results = DaemonThreads.pool("liveset-client-results", THREADS, MAX_WAITING);
     private final ThreadPoolExecutor questions = DaemonThreads.pool("liveset-client-questions", THREADS, MAX_WAITING);
 
@@ -112,9 +114,10 @@ public final class Connection {
         }
     }
 
-    /** Sends a command after all earlier ones. */
+    /** Sends a command after the earlier ones of its lane. */
     public Sent command(Line.Builder request) {
-        return send(request, new Sent(null), sender);
+        CommandLanes.Lane lane = CommandLanes.Lane.of(request.build());
+        return send(request, new Sent(null), task -> lanes.add(lane, task));
     }
 
     private Sent send(Line.Builder request, Sent sent, Executor thread) {

@@ -6,6 +6,7 @@ import dev.liveset.runtime.threads.DaemonThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +20,9 @@ final class OpenResults {
     private static final long RETRY_NANOS = 30_000_000_000L;
 
     private static final long PAUSE_NANOS = 250_000_000L;
+
+    /** Results are fetched faster than commands are sent, so that none waits behind a burst. */
+    private static final int AT_ONCE = 2 * CommandLanes.MOST_AT_ONCE;
 
     private record Open<T>(Function<List<Line>, T> reader, CompletableFuture<T> result, long sinceNanos) {
         boolean take(List<Line> reply) {
@@ -84,9 +88,9 @@ final class OpenResults {
                 if (due.isEmpty()) {
                     awaitNews();
                 }
-                for (String ticket : List.copyOf(due)) {
-                    ask(ticket);
-                    due.remove(ticket);
+                List<String> tickets = List.copyOf(due);
+                for (int from = 0; from < tickets.size(); from += AT_ONCE) {
+                    askTogether(tickets.subList(from, Math.min(tickets.size(), from + AT_ONCE)));
                     heardNanos = System.nanoTime();
                 }
                 heardNanos = System.nanoTime();
@@ -94,6 +98,32 @@ final class OpenResults {
                 giveUpOverdue(heardNanos, e);
                 LockSupport.parkNanos(channel.isClosed() ? 0 : PAUSE_NANOS);
             }
+        }
+    }
+
+    /** Throws the first failure once all requests have ended. */
+    private void askTogether(List<String> tickets) throws IOException {
+        List<CompletableFuture<IOException>> failures = tickets.stream()
+                .map(ticket -> CompletableFuture.supplyAsync(
+                        () -> askDue(ticket), task -> DaemonThreads.execute(threads, task)))
+                .toList();
+        List<IOException> failed = failures.stream()
+                .map(CompletableFuture::join)
+                .filter(Objects::nonNull)
+                .toList();
+        if (!failed.isEmpty()) {
+            throw failed.get(0);
+        }
+    }
+
+    /** Returns the failure, or null. */
+    private IOException askDue(String ticket) {
+        try {
+            ask(ticket);
+            due.remove(ticket);
+            return null;
+        } catch (IOException e) {
+            return e;
         }
     }
 
