@@ -81,8 +81,9 @@ public final class Channel {
     private final ClientThreads threads;
     private final OpenResults results;
 
-    /** A request that must go to this host has this thread, so that the host's silence holds up no other. */
-    private final ThreadPoolExecutor followUps = DaemonThreads.pool("liveset-client-follow-ups", 1, MAX_WAITING);
+    /** A request that must go to this host has these threads, so that the host's silence holds up no other. */
+    private final ThreadPoolExecutor followUps =
+            DaemonThreads.pool("liveset-client-follow-ups", CommandLanes.MOST_AT_ONCE, MAX_WAITING);
 
     private volatile Wire transport;
 
