@@ -189,6 +189,20 @@ class StubbornGuestTest extends PoolFixture {
     }
 
     @Test
+    void shouldLetARepeatedStopWaitForTheSourceOfAMove() {
+        begin();
+        done(operations().migrate(db, host("h3")).written());
+        pool.runUntil(() -> requests > 0);
+        stopInVain();
+        stopInVain();
+
+        shutsDown = true;
+        pass(70);
+        done(operations().stop(db).done());
+        assertEquals("", at("db"));
+    }
+
+    @Test
     void shouldCallOffAStopThatHasMetAMove() {
         begin();
         done(operations().migrate(db, host("h3")).written());

@@ -137,7 +137,7 @@ public final class VmWaits {
         if (now.table().sequence() <= wait.newerThan && clock.getAsLong() - wait.beganNanos < SURE_NANOS) {
             return VmGoal.Judgement.NOT_YET;
         }
-        return wait.goal.judge(now, fresh(wait.goal.host(now), wait), fresh(wait.goal.otherHost(), wait), pool);
+        return wait.goal.judge(now, host -> fresh(host, wait), pool);
     }
 
     /** Returns the host's manifest if it was read since the wait began, or else null. */
