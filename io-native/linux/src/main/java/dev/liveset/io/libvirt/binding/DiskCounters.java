@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
  * QEMU's count of a guest's requests to one disk, since its process began. libvirt's own statistics leave the failed
  * ones out.
  *
+ * @param device QEMU's path of the guest's device
  * @param node QEMU's name for the disk's top image
  * @param lastRequestNanos a time of {@link System#nanoTime} at or after which the last request has ended
  */
-public record DiskCounters(String node, Requests done, Requests failed, long lastRequestNanos) {
-    private static final String DEVICE = "\"qdev\":\\s*\"(?:/machine/peripheral/)?(?<alias>[^\"/]*)[^\"]*\"";
+public record DiskCounters(String device, String node, Requests done, Requests failed, long lastRequestNanos) {
+    private static final String DEVICE = "\"qdev\":\\s*\"(?<device>(?:/machine/peripheral/)?(?<alias>[^\"/]*)[^\"]*)\"";
     private static final String NODE = "\"node-name\":\\s*\"(?<node>[#\\w.-]*)\"";
     private static final String NUMBER = "\"(?<key>\\w+)\":\\s*(?<number>\\d{1,18})";
     private static final Pattern TOKEN =
@@ -48,16 +49,29 @@ public record DiskCounters(String node, Requests done, Requests failed, long las
                 .orElse(Map.of());
     }
 
+    /**
+     * Lets QEMU read the disk's first sector in the background, through the files or connections that it has open. The
+     * outcome shows in the next counters, and the guest sees nothing of it.
+     */
+    public boolean beginRead(long connection, VmId vm) throws LibvirtException {
+        String line = "qemu-io -d " + device + " \\\"aio_read -q 0 512\\\"";
+        String arguments = "\"command-line\":\"" + line + "\"";
+        return Domains.on(connection, vm, domain -> QemuCalls.ask(domain, "human-monitor-command", arguments))
+                .isPresent();
+    }
+
     static Map<String, DiskCounters> parse(String answer, long askedNanos) {
         Map<String, DiskCounters> disks = new HashMap<>();
         Map<String, Long> numbers = new HashMap<>();
         String alias = "";
+        String device = "";
         String node = "";
         int depth = 0;
         Matcher token = TOKEN.matcher(answer);
         while (token.find()) {
             if (token.group("alias") != null) {
                 alias = token.group("alias");
+                device = token.group("device");
             } else if (token.group("node") != null && depth == DISK_DEPTH) {
                 node = token.group("node");
             } else if (token.group("key") != null && depth == DISK_DEPTH + 1) {
@@ -69,7 +83,8 @@ public record DiskCounters(String node, Requests done, Requests failed, long las
                     long lastNanos = askedNanos - numbers.getOrDefault("idle_time_ns", Long.MAX_VALUE / 2);
                     disks.put(
                             alias,
-                            new DiskCounters(node, requests("", numbers), requests("failed_", numbers), lastNanos));
+                            new DiskCounters(
+                                    device, node, requests("", numbers), requests("failed_", numbers), lastNanos));
                 }
                 alias = "";
                 numbers.clear();

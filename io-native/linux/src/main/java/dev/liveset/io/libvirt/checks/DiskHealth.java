@@ -8,7 +8,8 @@ import java.util.Set;
 
 /**
  * Decides whether one disk fails for its guest. A guest may give up after a single error, as a file system does that
- * turns read-only, so silence proves nothing: an error lasts until the disk has served a request. Pure.
+ * turns read-only, so silence proves nothing: an error lasts until the disk has served a request. A guest may also just
+ * be idle, so for the first seconds QEMU {@linkplain #wantsRead reads} in its place. Pure.
  */
 final class DiskHealth {
     static final long LASTING_NANOS = 5_000_000_000L;
@@ -32,6 +33,8 @@ final class DiskHealth {
     private Requests settled;
     private long sinceNanos;
     private boolean isFull;
+    /** Whether the first of the present errors was reported as it happened. Any other may have lasted long. */
+    private boolean isOnsetKnown;
 
     /** @param settled see {@link #settled} */
     DiskHealth(Requests settled) {
@@ -57,7 +60,10 @@ final class DiskHealth {
             missing.removeAll(given);
             missing.removeAll(likely);
         } else {
-            sinceNanos = missing.isEmpty() ? nowNanos : sinceNanos;
+            if (missing.isEmpty()) {
+                sinceNanos = nowNanos;
+                isOnsetKnown = heard != null;
+            }
             missing.addAll(needed);
         }
         likely.clear();
@@ -95,6 +101,15 @@ final class DiskHealth {
 
     boolean showsNewFailures(DiskCounters now) {
         return !now.failed().equals(failed);
+    }
+
+    /**
+     * Whether a read by QEMU would tell more than the counters. It ends a failed read of a guest that has become idle. After
+     * a failed write that some request has followed, it shows whether that was the retry, or a cache hiding a dead disk.
+     */
+    boolean wantsRead(long nowNanos) {
+        boolean isFresh = isFailing() && isOnsetKnown && nowNanos - sinceNanos < LASTING_NANOS;
+        return isFresh && !isFull && (missing.equals(Set.of(Proof.ANY_REQUEST)) || likely.containsAll(missing));
     }
 
     boolean isFailing() {

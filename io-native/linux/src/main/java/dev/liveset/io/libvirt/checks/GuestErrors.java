@@ -35,9 +35,13 @@ public final class GuestErrors {
     /** A QEMU that hangs keeps its question, and one of the connections that the pings of guest agents need too. */
     private static final int MOST_QUESTIONS = 3;
 
-    /** Returns the counters of the disks whose loss is a reason for a restart, by their aliases. It may block. */
-    public interface Counters {
-        Map<String, DiskCounters> of(VmId vm) throws IOException, InterruptedException;
+    /** The questions to QEMU, which may block. */
+    public interface Qemu {
+        /** Returns the counters of the disks whose loss is a reason for a restart, by their aliases. */
+        Map<String, DiskCounters> counters(VmId vm) throws IOException, InterruptedException;
+
+        /** See {@link DiskCounters#beginRead}. */
+        void beginRead(VmId vm, DiskCounters disk) throws IOException, InterruptedException;
     }
 
     /** A guest that has had errors, or may have had some. */
@@ -70,7 +74,7 @@ public final class GuestErrors {
         }
     }
 
-    private final Counters source;
+    private final Qemu source;
     private final Supplier<Optional<Predicate<VmId>>> poolVms;
     private final SettledErrors settled;
     private final Executor threads;
@@ -86,11 +90,7 @@ public final class GuestErrors {
      * @param root the root of libvirtd's file system
      */
     public GuestErrors(
-            Counters source,
-            Supplier<Optional<Predicate<VmId>>> poolVms,
-            Path root,
-            Executor threads,
-            LongSupplier clock) {
+            Qemu source, Supplier<Optional<Predicate<VmId>>> poolVms, Path root, Executor threads, LongSupplier clock) {
         this.poolVms = poolVms;
         this.source = source;
         this.threads = threads;
@@ -180,13 +180,16 @@ public final class GuestErrors {
         threads.execute(() -> {
             long pauseNanos = RETRY_NANOS;
             try {
-                Map<String, DiskCounters> counters = source.of(vm);
+                Map<String, DiskCounters> counters = source.counters(vm);
                 Optional<Map<String, Requests>> stored = settled.read(vm);
                 Map<String, Requests> before = stored.orElseGet(() -> pastFailures(counters, heard));
                 Map<String, Requests> after = judge(guest, counters, heard, before, askedSession);
                 pauseNanos = INTERVAL_NANOS;
                 if (!stored.equals(Optional.of(after))) {
                     settled.write(vm, after);
+                }
+                for (String alias : wantingReads(guest)) {
+                    source.beginRead(vm, counters.get(alias));
                 }
             } catch (IOException e) {
                 // The last verdict stands until the next question.
@@ -237,6 +240,12 @@ public final class GuestErrors {
             }
         });
         return settledNow;
+    }
+
+    private synchronized List<String> wantingReads(Guest guest) {
+        return guest.disks.keySet().stream()
+                .filter(alias -> guest.disks.get(alias).wantsRead(clock.getAsLong()))
+                .toList();
     }
 
     private synchronized void end(Guest guest, long pauseNanos) {

@@ -24,8 +24,15 @@ class DiskCountersTest {
                         DISK.formatted(",\"qdev\": \"scsi0-0-0-1\""),
                         DISK.formatted(",\"qdev\":\"/machine/system.flash0\""))
                 + "],\"id\":\"libvirt-12\"}";
-        DiskCounters each = new DiskCounters("libvirt-1-format", new Requests(7, 8, 9), new Requests(1, 2, 3), 600);
 
-        assertEquals(Map.of("virtio-disk0", each, "scsi0-0-0-1", each), DiskCounters.parse(answer, 1000));
+        assertEquals(
+                Map.of(
+                        "virtio-disk0", counters("/machine/peripheral/virtio-disk0/virtio-backend"),
+                        "scsi0-0-0-1", counters("scsi0-0-0-1")),
+                DiskCounters.parse(answer, 1000));
+    }
+
+    private static DiskCounters counters(String device) {
+        return new DiskCounters(device, "libvirt-1-format", new Requests(7, 8, 9), new Requests(1, 2, 3), 600);
     }
 }

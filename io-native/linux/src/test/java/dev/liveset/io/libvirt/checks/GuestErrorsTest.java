@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class GuestErrorsTest {
+class GuestErrorsTest implements GuestErrors.Qemu {
     private static final VmId VM = new VmId(0, 1);
     private static final String DISK = "virtio-disk0";
     private static final String NODE = "libvirt-1-format";
@@ -40,14 +40,25 @@ class GuestErrorsTest {
     private boolean isInPool = true;
     private boolean isPaused;
     private boolean refuses;
+    private boolean isDead;
     private GuestErrors errors;
 
-    private Map<String, DiskCounters> counters(VmId vm) throws IOException {
+    @Override
+    public void beginRead(VmId vm, DiskCounters disk) {
+        if (isDead) {
+            failUnheard(READ); // QEMU sends no event for its own request.
+        } else {
+            serve(READ);
+        }
+    }
+
+    @Override
+    public Map<String, DiskCounters> counters(VmId vm) throws IOException {
         questions++;
         if (refuses) {
             throw new IOException("cannot acquire state change lock");
         }
-        return Map.of(DISK, new DiskCounters(NODE, requests(done), requests(failed), lastRequest));
+        return Map.of(DISK, new DiskCounters(DISK, NODE, requests(done), requests(failed), lastRequest));
     }
 
     private static Requests requests(long[] counts) {
@@ -61,7 +72,7 @@ class GuestErrorsTest {
     }
 
     private void startAgent() {
-        errors = new GuestErrors(this::counters, () -> Optional.of(vm -> isInPool), directory, tasks::add, () -> now);
+        errors = new GuestErrors(this, () -> Optional.of(vm -> isInPool), directory, tasks::add, () -> now);
         pass(3);
     }
 
@@ -101,8 +112,11 @@ class GuestErrorsTest {
     @ValueSource(ints = {READ, WRITE, FLUSH})
     void shouldReportAGuestThatGivesUpAfterOneError(int kind) {
         serve(kind);
+        isDead = true;
         fail(kind);
         assertEquals(DiskError.NONE, pass(4));
+        assertEquals(DiskError.LOST, pass(10));
+        isDead = false;
         assertEquals(DiskError.LOST, pass(100));
 
         serve(kind);
@@ -128,6 +142,36 @@ class GuestErrorsTest {
             pass(1);
         }
         assertEquals(DiskError.LOST, pass(5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 4})
+    void shouldSpareAGuestThatIdlesAfterAFailedReadIfTheDiskIsBackInTime(int seconds) {
+        isDead = true;
+        fail(READ);
+        pass(seconds);
+        isDead = false;
+
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {WRITE, FLUSH})
+    void shouldReportAGuestThatNeverRepeatsAFailedWrite(int kind) {
+        fail(kind);
+
+        assertEquals(DiskError.LOST, pass(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {WRITE, FLUSH})
+    void shouldNotTakeAnEarlierWriteAndACachedReadForARetry(int kind) {
+        serve(kind);
+        isDead = true;
+        fail(kind);
+        serve(READ);
+
+        assertEquals(DiskError.LOST, pass(100));
     }
 
     @Test
@@ -241,7 +285,7 @@ class GuestErrorsTest {
     @Test
     void shouldKeepAnErrorFromBeforeTheFirstListing() {
         errors.onLook(Set.of(), Set.of(), session);
-        fail(READ);
+        fail(WRITE);
         errors.onLook(Set.of(), Set.of(), session);
 
         assertEquals(DiskError.LOST, pass(10));
@@ -249,7 +293,7 @@ class GuestErrorsTest {
 
     @Test
     void shouldNotCountWhileAnOperatorHasPausedTheGuest() {
-        fail(READ);
+        fail(WRITE);
         isPaused = true;
         assertEquals(DiskError.NONE, pass(100));
         isPaused = false;
@@ -259,7 +303,7 @@ class GuestErrorsTest {
     @Test
     void shouldAskAgainAfterARefusal() {
         refuses = true;
-        fail(READ);
+        fail(WRITE);
         assertEquals(DiskError.NONE, pass(15));
         assertEquals(3, questions);
 
