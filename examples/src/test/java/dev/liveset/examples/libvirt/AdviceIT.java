@@ -81,6 +81,10 @@ class AdviceIT extends OperatorStory {
                 "virsh desc %1$s --live remembered && virsh managedsave %1$s && rm -r images/%1$s/.liveset*"
                         .formatted(vm));
         await("it stays down", () -> order("vm get " + vm + " power-state").equals("halted"));
+        await(
+                "its end is noted",
+                () -> Files.exists(pair.definitions().resolve(".marks/" + order("vm id " + vm) + ".ends")));
+        pair.type("h1", "touch -d yesterday images/" + vm + "/disk.qcow2");
         order("vm set " + vm + " hosts=" + host);
         follow("h1", refusal(vm));
         assertCountsOn(vm);

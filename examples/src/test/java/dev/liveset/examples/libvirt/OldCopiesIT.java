@@ -72,6 +72,58 @@ class OldCopiesIT {
 
     @Test
     void shouldRefuseATemplateThatDiffersInOneBlock() throws Exception {
+        startOnLocalTemplates();
+
+        pair.type("h2", "qemu-io -c 'write -P 2 20001k 512' " + TEMPLATE);
+        assertStaysOnFirstHost();
+        awaitRuledOut("h2");
+
+        pair.type("h2", "cp template " + TEMPLATE);
+        order("--wait vm migrate db h2");
+        assertCountsWithoutLoss();
+    }
+
+    @Test
+    void shouldStartOnlyAsAdvisedAfterAnOfflineCommitIntoALocalTemplate() throws Exception {
+        startOnLocalTemplates();
+        order("--wait --force vm stop db");
+        pair.type("h1", "qemu-img commit images/db");
+
+        for (String host : LibvirtPair.NAMES) {
+            await(
+                    host + " has the doubt",
+                    () -> pair.attempt(host, "liveset doctor --here").contains("once every host has the merged file"));
+        }
+        assertFalse(pair.ask("h1", "--wait vm start db h2").code() == 0);
+        pair.type("h1", "cp " + TEMPLATE + " merged");
+        pair.type("h2", "cp merged " + TEMPLATE);
+        order("--wait --anyway vm start db h2");
+        assertCountsWithoutLoss();
+        order("--wait vm migrate db h1");
+        assertCountsWithoutLoss();
+    }
+
+    @Test
+    void shouldRefuseAMigrationOntoASnapshotThatHasTheSharedFilesToo() throws Exception {
+        startOnFirstHost();
+        await(
+                "h2 knows the image",
+                () -> pair.attempt("h2", "cat /run/libvirt/liveset/*.data").contains("inode"));
+        pair.idle("h1", "db", directory.resolve("serial"));
+        // A link keeps the inode number of the image, as a snapshot by the storage does.
+        pair.type(
+                "h2",
+                "cp -a stored snapshot && ln -f stored/db snapshot/db && cp -a domains shared"
+                        + " && %1$ssnapshot images && %1$sshared domains".formatted(DaemonPair.MOUNT));
+        assertStaysOnFirstHost();
+
+        pair.type("h2", "umount -l images domains");
+        order("--wait vm migrate db h2");
+        pair.wake("h2", "db");
+        assertCountsWithoutLoss();
+    }
+
+    private void startOnLocalTemplates() throws Exception {
         pair.type("h1", "qemu-io -c 'write -P 1 1M 30M' stored/db && mv stored/db template");
         for (String host : LibvirtPair.NAMES) {
             pair.type(host, "cp template " + TEMPLATE);
@@ -82,14 +134,6 @@ class OldCopiesIT {
         await(
                 "h2 has compared it",
                 () -> pair.attempt("h2", "cat /run/libvirt/liveset/*.data").contains(TEMPLATE));
-
-        pair.type("h2", "qemu-io -c 'write -P 2 20001k 512' " + TEMPLATE);
-        assertStaysOnFirstHost();
-        awaitRuledOut("h2");
-
-        pair.type("h2", "cp template " + TEMPLATE);
-        order("--wait vm migrate db h2");
-        assertCountsWithoutLoss();
     }
 
     private void startOnFirstHost() throws Exception {

@@ -1,10 +1,13 @@
 package dev.liveset.io.libvirt;
 
+import dev.liveset.io.libvirt.files.DomainFile;
 import dev.liveset.io.libvirt.files.Shares;
 import dev.liveset.io.libvirt.files.StampCounter;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -45,9 +48,10 @@ final class CountRounds implements Runnable {
                 .flatMap(counter -> counter.directories().stream())
                 .distinct()
                 .toList());
+        Map<Path, List<Object>> versions = new HashMap<>();
         for (StampCounter counter : all) {
             if (closed.getCount() > 0 && (doAllAnswer || answer(counter.directories()))) {
-                counter.countIfWritten();
+                counter.countIfWritten(directory -> versions.computeIfAbsent(directory, DomainFile::version));
             }
         }
     }

@@ -30,14 +30,18 @@ final class FileTimes {
         return nowMillisIn(file.toRealPath().getParent()) - modifiedMillis;
     }
 
-    /** An NFS client remembers a file's time for up to a minute, unless the file is opened. */
     static long modifiedMillis(Path file) throws IOException {
+        refresh(file);
+        return Files.getLastModifiedTime(file).toMillis();
+    }
+
+    /** An NFS client remembers a file's time for up to a minute, unless the file is opened. */
+    static void refresh(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             FileChannel.open(file).close();
         } else if (Files.isReadable(file)) {
             SharedFile.open(file).close();
         }
-        return Files.getLastModifiedTime(file).toMillis();
     }
 
     /** Takes this host's time for that of a server that accepts no new file. */

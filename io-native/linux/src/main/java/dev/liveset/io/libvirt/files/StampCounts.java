@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds a copy that was made during a run, and so has the run's stamp. While the guest writes, its host counts the stamp
+ * Finds a snapshot or replica that was made during a run, and so has the run's stamp and inode numbers. While the guest writes, its host counts the stamp
  * up, first beside the images and then in a mark among the shared files. So the real storage never has a lower count
  * than the mark, whatever has failed in between. The hook makes the same comparison for an incoming migration.
  */
@@ -78,6 +78,16 @@ public final class StampCounts {
     /** Returns 0 if the stamp has no count there. */
     static long numberAt(Place place, String stamp) {
         return find(read(place.countFile()), place, stamp).map(Count::number).orElse(0L);
+    }
+
+    /** Returns the number that a count or a mark has for the place, whatever its stamp; 0 for none. */
+    static long lastNumber(Path file, Place place) {
+        String name = place.countFile().getFileName().toString();
+        return read(file).stream()
+                .filter(count -> count.name.equals(name))
+                .mapToLong(Count::number)
+                .max()
+                .orElse(0);
     }
 
     private static Optional<Count> find(List<Count> counts, Place place, String stamp) {

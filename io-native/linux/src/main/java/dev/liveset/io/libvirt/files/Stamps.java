@@ -137,6 +137,22 @@ public final class Stamps {
         return images;
     }
 
+    /** Returns each image that other hosts reach too, and whether it is the top of its chain. */
+    Map<Path, Boolean> sharedImages() {
+        Map<Path, Boolean> shared = new LinkedHashMap<>();
+        images().forEach((place, images) -> {
+            if (!firmware.isLeftBehind(place.path)) {
+                images.forEach(image -> shared.put(image, !tops.containsKey(image)));
+            }
+        });
+        return shared;
+    }
+
+    /** Returns the image at the top of a backing file's chain. */
+    Path topOf(Path backingFile) {
+        return tops.get(backingFile);
+    }
+
     /** Returns the backing files for which no stamp speaks, each with the image at the top of its chain. */
     Map<Path, Path> unstampedBackingFiles(Map<String, String> recorded) {
         Map<Path, Path> found = new LinkedHashMap<>(tops);

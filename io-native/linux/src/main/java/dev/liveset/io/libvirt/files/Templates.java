@@ -93,6 +93,21 @@ public final class Templates {
                 .toList();
     }
 
+    /**
+     * Whether the image on top of the template was emptied after the last run, by a commit or to begin anew. An empty
+     * overlay is valid on any content.
+     */
+    boolean hasEmptiedOverlay(Path file, KnownImages known) throws IOException {
+        Path top = stamps.topOf(file);
+        if (!known.hasShrunk(top)) {
+            return false;
+        }
+        Optional<Overlays.Overlay> overlay = Overlays.read(top);
+        return overlay.isPresent()
+                && !overlay.get().hasWrites()
+                && overlay.get().backing().equals(file.toRealPath());
+    }
+
     /** Compares one of the {@link #files}. */
     Match compare(Path file, Map<String, String> recorded) throws IOException {
         String expected = recorded.get(KEY + file);

@@ -46,6 +46,7 @@ public final class TimeMarks {
     private static final String MIRRORED = ".mirrored";
     private static final String RUNNING = ".running";
     private static final String COUNTS = ".counts";
+    private static final String ENDS = ".ends";
     private static final String SAVED = ".saved-to-file";
     private static final String UNDEFINED = ".undefined";
     private static final String HANDED_OVER = ".handed-over";
@@ -295,6 +296,11 @@ public final class TimeMarks {
         return path(vm, COUNTS);
     }
 
+    /** Returns the file that says how the last run has left its {@link KnownImages}. */
+    Path ends(VmId vm) {
+        return path(vm, ENDS);
+    }
+
     /** Notes that a run is under way, until {@link #noteEnd}. Returns false if that fails. */
     public boolean noteRun(VmId vm) {
         return isEndUnseen(vm) || set(vm, RUNNING);
@@ -334,7 +340,7 @@ public final class TimeMarks {
 
     void remove(VmId vm) {
         Stream.concat(
-                        Stream.of(STARTING, LOOKING, MIRRORED, RUNNING, COUNTS, HANDED_OVER, SAVED, UNDEFINED),
+                        Stream.of(STARTING, LOOKING, MIRRORED, RUNNING, COUNTS, ENDS, HANDED_OVER, SAVED, UNDEFINED),
                         FIRMWARE.values().stream())
                 .forEach(ending -> path(vm, ending).toFile().delete());
     }

@@ -1,9 +1,11 @@
 package dev.liveset.io.libvirt.home;
 
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.io.libvirt.files.DataVerdict;
@@ -15,11 +17,14 @@ import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The share {@code images} is copied, and templates differ. The VM runs on alpha, and beta would start it. */
 @Timeout(60)
@@ -55,6 +60,28 @@ class OldCopiesTest extends TextHosts {
         }
     }
 
+    /** The images keep their inode numbers, as in a snapshot by the storage. */
+    private void snapshotShare() throws IOException {
+        copyShare();
+        Files.delete(directory.resolve("other/db"));
+        Files.createLink(directory.resolve("other/db"), images.resolve("db"));
+    }
+
+    private void stop() {
+        alpha.devices = null;
+        alpha.keeper.counter().finish();
+    }
+
+    private static void deleteHiddenFiles(Path share) throws IOException {
+        try (Stream<Path> all = Files.walk(share)) {
+            for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+                if (share.relativize(file).toString().startsWith(".")) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
     private void swapMounts() throws IOException {
         Path aside = Files.move(images, directory.resolve("aside"));
         Files.move(directory.resolve("other"), images);
@@ -84,13 +111,147 @@ class OldCopiesTest extends TextHosts {
     }
 
     @Test
-    void shouldRefuseACopyThatLacksAWriteOfTheSameRun() throws Exception {
+    void shouldRefuseASnapshotThatLacksAWriteOfTheSameRun() throws Exception {
+        run();
+        snapshotShare();
+        guestWrites();
+        assertEquals(SOUND, beta.disks());
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    /** The shared files are as a copy of them would be, because nothing was counted after it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRefuseACopyOfAnyAgeThatWasMadeDuringTheRun(boolean isCounted) throws Exception {
+        start(disk("vda", "images/db"));
+        if (isCounted) {
+            guestWrites();
+        }
+        copyShare(COPY_ATTRIBUTES);
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+        assertTrue(verdictOnBeta().barsMigration());
+        swapMounts();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldRefuseACopyThatHasReadTheImageBeforeTheStopAndTheStampsAfterIt() throws Exception {
+        image("images/db", Instant.now().minusSeconds(60));
+        run();
+        Path early = Files.copy(images.resolve("db"), directory.resolve("early"), COPY_ATTRIBUTES);
+        guestWrites();
+        stop();
+        copyShare(COPY_ATTRIBUTES);
+        Files.move(early, directory.resolve("other/db"), REPLACE_EXISTING);
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    @Test
+    void shouldRefuseACopyOfADirectoryThatTakesNoStamp() throws Exception {
+        Files.writeString(images.resolve(".liveset"), "in the way");
+        image("images/db", Instant.now().minusSeconds(60));
         run();
         copyShare(COPY_ATTRIBUTES);
         guestWrites();
         assertEquals(SOUND, beta.disks());
         swapMounts();
         assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+
+        swapMounts();
+        stop();
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+        Files.copy(directory.resolve("other/db"), images.resolve("db"), REPLACE_EXISTING, COPY_ATTRIBUTES);
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldAcceptACopyWithoutHiddenFilesUntilTheVmHasRunAgain() throws Exception {
+        run();
+        stop();
+        copyShare(COPY_ATTRIBUTES);
+        deleteHiddenFiles(directory.resolve("other"));
+        swapMounts();
+        assertEquals(SOUND, beta.disks());
+
+        swapMounts();
+        beta.start(disk("vda", "images/db"));
+        swapMounts();
+        assertTrue(alpha.refusal().contains("does not see the disks"), alpha::refusal);
+    }
+
+    @Test
+    void shouldRefuseAnOldCopyWithoutHiddenFiles() throws Exception {
+        run();
+        copyShare(COPY_ATTRIBUTES);
+        deleteHiddenFiles(directory.resolve("other"));
+        guestWrites();
+        stop();
+        swapMounts();
+        assertTrue(beta.refusal().contains("does not see the disks"), beta::refusal);
+    }
+
+    @Test
+    void shouldIgnoreTheEndThatTheSourceOfAMigrationNotes() throws Exception {
+        run();
+        beta.run = alpha.run;
+        beta.runs(disk("vda", "images/db"));
+        stop();
+        copyShare(COPY_ATTRIBUTES);
+        swapMounts();
+        assertTrue(alpha.refusal().contains(OLD_COPY), alpha::refusal);
+    }
+
+    @Test
+    void shouldAcceptAnImageThatWasConvertedAfterTheStop() throws Exception {
+        run();
+        stop();
+        image("converted", Instant.now());
+        Files.move(directory.resolve("converted"), images.resolve("db"), REPLACE_EXISTING);
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldAcceptAnyFileUnderTheRecordOfAnEarlierRelease() throws Exception {
+        run();
+        Files.writeString(record, Files.readString(record).replaceAll(".*image:.*\n", ""));
+        copyShare();
+        swapMounts();
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldVoidASnapshotOverTheRunningVmOnceItsGuestHasWritten() throws Exception {
+        run();
+        snapshotShare();
+        swapMounts();
+        // The original is on another device, for which another file stands in.
+        Files.delete(directory.resolve("other/db"));
+        Path original = Files.copy(images.resolve("db"), directory.resolve("other/db"), COPY_ATTRIBUTES);
+        holdOpen(original);
+        assertThrows(IOException.class, alpha.keeper.counter()::countForMigration);
+        image("images/db", Instant.now().minusSeconds(60));
+        image("other/db", Instant.now());
+
+        alpha.keeper.counter().countIfWritten();
+        image("images/db", Instant.now().minusSeconds(30)); // Another mount of the same storage catches up like this.
+        alpha.keeper.counter().countIfWritten();
+        assertEquals(SOUND, beta.disks());
+        alpha.keeper.counter().countIfWritten();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    @Test
+    void shouldSendACountThatLaterHostsNeverFallBelow() throws Exception {
+        run();
+        guestWrites();
+        assertEquals(countFile().getFileName() + "=3", alpha.keeper.counter().countForMigration());
+        beta.run = alpha.run;
+        beta.runs(disk("vda", "images/db"));
+        assertEquals(countFile().getFileName() + "=4", beta.keeper.counter().countForMigration());
     }
 
     @Test
@@ -118,21 +279,22 @@ class OldCopiesTest extends TextHosts {
     @Test
     void shouldWriteNothingForAnIdleGuestUntilItMigrates() throws Exception {
         run();
-        copyShare();
+        snapshotShare();
         String noted = Files.readString(mark);
         alpha.keeper.counter().countIfWritten();
         assertEquals(noted, Files.readString(mark));
         assertEquals(SOUND, beta.disks());
 
-        alpha.keeper.counter().count();
+        alpha.keeper.counter().countForMigration();
         swapMounts();
         assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
     }
 
     @Test
-    void shouldAcceptAShareThatWasMovedAfterTheLastWrite() throws Exception {
+    void shouldAcceptAShareThatWasMovedAfterTheStop() throws Exception {
         run();
         guestWrites();
+        stop();
         copyShare();
         swapMounts();
         assertEquals(SOUND, beta.disks());
@@ -212,10 +374,11 @@ class OldCopiesTest extends TextHosts {
         guestWrites();
         swapMounts();
         holdOpen(directory.resolve("other/db"));
-        alpha.keeper.counter().count();
+        alpha.keeper.counter().countIfWritten();
         alpha.restartAgent();
         alpha.keeper.follow();
-        alpha.keeper.counter().count();
+        assertThrows(IOException.class, alpha.keeper.counter()::countForMigration);
+        stop();
         assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
         swapMounts();
         assertEquals(SOUND, beta.disks());
@@ -226,7 +389,8 @@ class OldCopiesTest extends TextHosts {
         run();
         copyShare();
         swapMounts();
-        alpha.keeper.counter().countIfWritten();
+        stop();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
         swapMounts();
         assertEquals(SOUND, beta.disks());
     }
@@ -234,7 +398,7 @@ class OldCopiesTest extends TextHosts {
     @Test
     void shouldReadTheMarkOfARunningVmOnlyAfterANewMount() throws Exception {
         run();
-        copyShare();
+        snapshotShare();
         StampCounts counts = new StampCounts();
         assertTrue(verdictOnBeta().withCounts(counts).isSound());
         guestWrites();
@@ -317,6 +481,17 @@ class OldCopiesTest extends TextHosts {
         alpha.keeper.follow();
         download("half merged");
         assertEquals(SOUND, beta.disks());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAcceptASharedTemplateAfterAnOfflineCommitThatHasEmptiedTheOverlay(boolean isEmptied) throws Exception {
+        Files.write(images.resolve("db"), new byte[4096]);
+        runOverTemplate();
+        stop();
+        download("merged");
+        overlay("images/db", "../templates/os", !isEmptied, Instant.now());
+        assertEquals(isEmptied, verdictOnBeta().isSound());
     }
 
     @Test
