@@ -18,7 +18,6 @@ import dev.liveset.daemon.fence.FenceAgentCommand;
 import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.daemon.setup.PowerDrillCommand;
 import dev.liveset.daemon.xhad.poolhost.PoolHostCommand;
-import dev.liveset.tools.lab.Cables;
 import dev.liveset.tools.lab.LabCommand;
 import dev.liveset.tools.replay.ReplayCommand;
 import dev.liveset.tools.simulate.SimulateCommand;
@@ -248,8 +247,8 @@ final class Commands {
     }
 
     /**
-     * Creates the commands for picocli. The daemon does not know the lab, so the lab's cables are passed in here. This is
-     * not a lambda, because the class archive cannot hold a lambda for one of picocli's interfaces.
+     * Creates the commands for picocli. This is not a lambda, because the class archive cannot hold a lambda for one of
+     * picocli's interfaces.
      */
     private static final class Factory implements CommandLine.IFactory {
         @Override
@@ -257,9 +256,7 @@ final class Commands {
             if (type == HostFileParser.class) {
                 return type.cast((HostFileParser) HostCommand::check);
             }
-            return type == HostCommand.class
-                    ? type.cast(new HostCommand(Cables::new))
-                    : CommandLine.defaultFactory().create(type);
+            return CommandLine.defaultFactory().create(type);
         }
     }
 }

@@ -91,7 +91,7 @@ final class MeasuredPool {
     }
 
     private void serve(PoolFile file) {
-        LegacyStartList starts = new LegacyStartList(file.pool(), socketDirectory);
+        LegacyStartList starts = new LegacyStartList(socketDirectory);
         ControlHandler handler = new ControlHandler(
                 () -> "",
                 () -> true,

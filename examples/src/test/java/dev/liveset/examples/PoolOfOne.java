@@ -1,12 +1,17 @@
 package dev.liveset.examples;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.liveset.daemon.admin.statefile.StatefileFormatter;
 import dev.liveset.daemon.config.PoolFile;
+import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.Reply;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A pool file for a single host on this machine, and the command line of that host. */
 public final class PoolOfOne {
@@ -43,6 +48,17 @@ public final class PoolOfOne {
 
     public void format() throws IOException {
         StatefileFormatter.format(PoolFile.read(file));
+    }
+
+    /** Sends a command to the running host, as the command line would. */
+    public Reply ask(String command) {
+        return ControlClient.ask(directory.resolve("state"), List.of(command.split(" ", -1)));
+    }
+
+    /** Like {@link #ask}, and fails unless the command is done. */
+    public void order(String command) {
+        Reply reply = ask(command);
+        assertEquals(0, reply.code(), () -> command + ": " + reply.text());
     }
 
     public String[] host(String... more) {

@@ -1,9 +1,10 @@
 package dev.liveset.examples.machines;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.examples.machines.Timeline.Entry;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -83,7 +84,8 @@ final class ClassArchive {
             hosts.get(master).destroyForcibly();
             timeline.await(
                     "vm1 restarts", 0, Fault.POWER_CUT.restartSeconds(), entry -> entry.is(other, "vm1 started"));
-            for (String command : List.of("vm add vm2 256MiB", "vm start vm2 " + other, "why " + master)) {
+            for (String command :
+                    List.of("vm add vm2 256MiB", "vm start vm2 " + other, "--verbose --all why " + master)) {
                 ask(other, command, timeline);
             }
             timeline.await("vm2 starts", 0, SECONDS, entry -> entry.is(other, "vm2 started"));
@@ -114,17 +116,14 @@ final class ClassArchive {
         List<String> command = java("-Xshare:off", "-XX:DumpLoadedClassList=" + classList(host));
         command.addAll(List.of("dev.liveset.examples.Liveset", "host", "--pool", path("pool.conf"), "--name", host));
         command.addAll(List.of("--state-dir", path(host), "--run-dir", path(host + "-vms"), "--memory", "1GiB"));
-        command.addAll(List.of("--vm-program", path("vm"), "--retry", "--plain"));
+        command.addAll(List.of("--vm-program", path("vm"), "--retry"));
         hosts.put(host, BoundProcess.start(command));
         timeline.follow(host, hosts.get(host), () -> {});
     }
 
-    private void ask(String host, String command, Timeline timeline) throws IOException {
-        hosts.get(host).getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
-        hosts.get(host).getOutputStream().flush();
-        Entry answer =
-                timeline.await(host + " answers", 0, SECONDS, entry -> entry.is(host, "answer " + command + ": "));
-        assertFalse(answer.what().contains("refused"), timeline::transcript);
+    private void ask(String host, String command, Timeline timeline) {
+        Reply reply = ControlClient.ask(directory.resolve(host), List.of(command.split(" ", -1)));
+        assertEquals(0, reply.code(), () -> command + ": " + reply.text() + "\n" + timeline.transcript());
     }
 
     private Path classList(String host) {

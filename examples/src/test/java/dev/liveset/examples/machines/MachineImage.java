@@ -58,7 +58,7 @@ final class MachineImage implements HostImage {
     static MachineImage withoutDrill() throws Exception {
         assumeGuest();
         Files.createDirectories(PROGRAMS);
-        if (isOlder(APP, PRODUCT, SOURCES.resolve("vm.c"), GUEST.resolve("java.img"))) {
+        if (isOlder(APP, PRODUCT, SOURCES.resolve("vm.c"), SOURCES.resolve("ask.c"), GUEST.resolve("java.img"))) {
             makeApp();
         }
         return new MachineImage();
@@ -160,8 +160,10 @@ final class MachineImage implements HostImage {
     private static void makeApp() throws Exception {
         Path product = PROGRAMS.resolve("liveset.jar");
         Files.copy(PRODUCT, product, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
-        String source = SOURCES.resolve("vm.c").toString();
-        run(command("gcc -O2 -Wall -static " + source + " -o " + PROGRAMS.resolve("vm")));
+        for (String program : List.of("vm", "ask")) {
+            run(command(
+                    "gcc -O2 -Wall -static " + SOURCES.resolve(program + ".c") + " -o " + PROGRAMS.resolve(program)));
+        }
         Path rehearsal = MADE.resolve("rehearsal");
         MachinePool.deleteFiles(rehearsal);
         Path java = GUEST.resolve("java").toRealPath().resolve("bin/java");

@@ -10,6 +10,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -184,10 +186,10 @@ final class MachinePool implements AutoCloseable {
         return answer.what().endsWith(": done");
     }
 
-    /** Sends a command to one host and returns the first line of its answer. */
+    /** Sends a command to one host and returns the first line of its answer, which says whether it was done. */
     Entry ask(Machine machine, String command) {
         double asked = timeline.note("test", "command to " + machine.name() + ": " + command);
-        machine.run("echo '" + command + "' >/run/orders");
+        machine.run("ask " + command);
         return timeline.await(
                 machine.name() + " answers",
                 asked,
@@ -303,15 +305,33 @@ final class MachinePool implements AutoCloseable {
                 .filter(machine -> (machine == about) == (code == VerdictCode.NO_LAST_WORDS))
                 .findFirst()
                 .orElseThrow();
-        String command = "why " + about.name();
+        LocalTime now = clockOf(asked);
+        double age = timeline.now() - since + 2; // Whole seconds, and the machines' clocks may differ by one.
+        String command = "--all --verbose why " + about.name();
         Entry first = ask(asked, command);
-        Pattern verdict = Pattern.compile("answer " + command + ": (?=" + code + "|.*" + Pattern.quote(code.words())
-                + ")\\w+, told by h\\d (\\d+) s ago");
-        double age = first.seconds() - since + 2; // Whole seconds, and the machines' clocks may differ by one.
+        Pattern verdict = Pattern.compile("answer " + command + ": (?:\\S+ )?(\\d\\d:\\d\\d:\\d\\d) (?=" + code + "|.*"
+                + Pattern.quote(code.words()) + ")[A-Z0-9_]+: .* \\(reported by h\\d\\)");
         return timeline.await(about.name() + " has the verdict " + code, first.seconds(), 5, entry -> {
             Matcher matcher = verdict.matcher(entry.what());
-            return matcher.find() && Integer.parseInt(matcher.group(1)) <= age;
+            return matcher.find() && secondsBetween(LocalTime.parse(matcher.group(1)), now) <= age;
         });
+    }
+
+    private LocalTime clockOf(Machine machine) {
+        double asked = timeline.now();
+        machine.run("date '+answer clock: %T' >/dev/console");
+        Entry clock = timeline.await(
+                machine.name() + " tells the time",
+                asked,
+                COMMAND_SECONDS,
+                entry -> entry.is(machine.name(), "answer clock: "));
+        return LocalTime.parse(clock.what().replaceFirst(".*answer clock: (.{8}).*", "$1"));
+    }
+
+    /** Takes the shorter way around midnight. */
+    private static long secondsBetween(LocalTime from, LocalTime to) {
+        long day = Duration.ofDays(1).toSeconds();
+        return Math.floorMod(Duration.between(from, to).toSeconds() + day / 2, day) - day / 2;
     }
 
     /** The hosts that were reset since that moment; a power cut does not count. */

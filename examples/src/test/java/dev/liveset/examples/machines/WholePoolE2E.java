@@ -118,7 +118,7 @@ class WholePoolE2E extends MachinesTest {
         timeline.awaitThat(
                 vm + " runs on " + other.name(), 30, () -> pool().whereIs(vm).equals(Optional.of(other.name())));
         double left = timeline.note("test", leaving.name() + " is rebooted");
-        pool().ask(leaving, "leave");
+        leaving.signalHost("TERM");
         timeline.await(
                 "its program ends", left, 30, entry -> entry.is(leaving.name(), "the host program ended with 0"));
         leaving.run("reboot -f");

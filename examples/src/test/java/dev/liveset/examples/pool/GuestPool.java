@@ -3,8 +3,10 @@ package dev.liveset.examples.pool;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.liveset.daemon.support.OwnProcess;
 import dev.liveset.examples.CliPool;
 import dev.liveset.examples.ToolProcess;
+import dev.liveset.tools.lab.LabHost;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,6 +27,10 @@ import java.util.stream.Collectors;
 final class GuestPool {
     private static final int SECONDS = 120;
     private static final Duration POLL = Duration.ofMillis(50);
+
+    private static final String LAB_HOST = OwnProcess.java() + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m -cp "
+            + Path.of("target/liveset.jar").toAbsolutePath() + " " + LabHost.class.getName();
+    private static final Pattern MASTER = Pattern.compile("\tmaster=(\\d)");
 
     private final Path directory;
     private final CliPool shell;
@@ -53,7 +60,7 @@ final class GuestPool {
      */
     void start(int size, String attach, String options) throws Exception {
         int port = CliPool.freePort();
-        // Hosts of the lab cannot change their configuration, so the pool has them all from the start.
+        // Hosts of the lab admit no others, so the pool has them all from the start.
         String create = "./liveset pool create shared --config pool.conf --address 127.0.0.1:" + port
                 + " --no-watchdog --set id= --set move-to= --set libvirt=$LIBVIRT_DEFAULT_URI --set state-dir=$PWD/h1/state "
                 + options;
@@ -71,8 +78,9 @@ final class GuestPool {
                     [ $0 != h1 ] || %s >create.log
                     until [ -e pool.conf ]; do sleep 0.2; done
                     sed "s,/h1/,/$0/," pool.conf >$0.conf
-                    exec ./liveset host --config $0.conf --in-lab --boot-id %s
-                    """.formatted(directory, attach, create, id);
+                    exec %s --pool $0.conf --name $0 --memory 1GiB \
+                    $(sed -nE 's/^(state-dir|key-file|domains|libvirt|storage-limit) *= *(.+)/--\\1=\\2/p' $0.conf)
+                    """.formatted(directory, attach, create, LAB_HOST);
             hosts.add(shell.follow(
                     name,
                     ToolProcess.of(
@@ -86,15 +94,20 @@ final class GuestPool {
                             script,
                             name)));
         }
-        await(() -> hosts.stream().allMatch(host -> host.output().matches("(?s).*master h.*")));
-        master = shell.process(hosts.get(size - 1).output().replaceFirst("(?s).*master (h.).*", "$1"));
-        order("ha on");
+        await(() ->
+                hosts.stream().allMatch(host -> MASTER.matcher(host.output()).find()));
+        List<MatchResult> masters =
+                MASTER.matcher(hosts.get(size - 1).output()).results().toList();
+        master = hosts.get(Integer.parseInt(masters.get(masters.size() - 1).group(1)));
+        order("ha", "enabled=true");
     }
 
-    private void order(String words) throws InterruptedException {
-        master.order(words);
-        String answer = master.awaitLine(line -> line.contains("answer " + words + ":"), SECONDS);
-        assertTrue(answer.endsWith(": done"), answer);
+    /** Sends one of the lab's messages to the master. */
+    private void order(String verb, String... fields) throws InterruptedException {
+        String id = "id=" + UUID.randomUUID();
+        master.order(verb + "\t" + id + "\t" + String.join("\t", fields));
+        String answer = master.awaitLine(line -> line.startsWith("answer\t" + id), SECONDS);
+        assertTrue(answer.contains("\tstatus=DONE"), answer);
     }
 
     /**
@@ -118,8 +131,8 @@ final class GuestPool {
                   </devices>
                 </domain>
                 """.formatted(name, id, source));
-        order("vm add " + name);
-        order("vm start " + name + " h" + (hosts.indexOf(master) + 1));
+        order("define", "vm=" + id, "name=" + name, "memory=16", "protected=true");
+        order("start", "vm=" + id, "host=" + hosts.indexOf(master));
         Guest guest =
                 new Guest(shell.follow(name, ToolProcess.of("qemu-io", "-r", "-U", "-f", "raw", "-t", "none", image)));
         await(() -> guest.boots() == 1);
@@ -159,7 +172,7 @@ final class GuestPool {
         return hosts.stream()
                 .filter(host -> host != master)
                 .flatMap(host -> host.lines().stream())
-                .anyMatch(line -> line.endsWith(" " + vm + " started"));
+                .anyMatch(line -> line.equals("vm\tname=" + vm + "\twhat=started"));
     }
 
     /** Fails as soon as a host other than the first master has been reset. */

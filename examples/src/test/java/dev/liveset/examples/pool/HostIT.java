@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** One host as a process: what signals do to it, and that a blocked log does nothing to it. */
 @Timeout(120)
 class HostIT {
-    private static final String VM = "11111111-1111-4111-8111-111111111111";
     private static final int SIGKILLED = 128 + 9;
 
     @TempDir
@@ -53,7 +52,7 @@ class HostIT {
             assertEquals(0, host.awaitExit(30), host::output);
         }
         try (ToolProcess again = ToolProcess.start(pool.host())) {
-            again.awaitLine(line -> line.equals("joined"), 30);
+            again.awaitLine(line -> line.endsWith(" joined"), 30);
         }
     }
 
@@ -195,32 +194,34 @@ class HostIT {
     }
 
     private static void awaitMaster(ToolProcess host) throws InterruptedException {
-        host.awaitLine(line -> line.startsWith("status") && line.contains("\tmaster=0"), 40);
+        host.awaitLine(line -> line.contains(", master lab1, "), 40);
     }
 
-    private static void startVm(ToolProcess host) throws InterruptedException {
-        host.order("ha\tid=1\tenabled=true");
-        done(host, 1);
-        host.order("define\tid=2\tvm=" + VM + "\tname=Minion\tmemory=64\tprotected=true");
-        done(host, 2);
-        host.order("start\tid=3\tvm=" + VM + "\thost=0");
-        done(host, 3);
-        host.awaitLine(line -> line.startsWith("status") && line.contains("\tclaims=1"), 15);
-    }
-
-    private static void done(ToolProcess host, int id) throws InterruptedException {
-        String answer = host.awaitLine(line -> line.startsWith("answer\tid=" + id + "\t"), 15);
-        assertTrue(answer.contains("status=DONE"), answer);
+    private void startVm(ToolProcess host) throws InterruptedException {
+        pool.order("ha on");
+        pool.order("vm add Minion 64 MiB");
+        pool.order("vm start Minion");
+        host.awaitLine(line -> line.endsWith(", runs Minion"), 15);
     }
 
     @Test
     @Tag("slow")
-    void shouldKnowAVmThatAnEarlierLineOfTheSameInputHasAdded() throws Exception {
+    void shouldTakeNoCommandFromItsStandardInput() throws Exception {
         try (ToolProcess host = ToolProcess.start(pool.host("--plain"))) {
-            host.awaitLine(line -> line.contains("master lab1"), 40);
-            host.order("vm add web 64 MiB\nvm set web name=www\nvm remove www");
-            String answer = host.awaitLine(line -> line.contains("answer vm remove www"), 60);
-            assertTrue(answer.endsWith(": done"), host::output);
+            host.order("leave\nstorage\tstate=FAILS");
+            awaitMaster(host);
+            host.order("vm add typed 64 MiB\nleave");
+            startVm(host);
+            assertFalse(pool.ask("vm list").text().contains("typed"));
+            assertFalse(host.output().contains("answer"), host::output);
+        }
+    }
+
+    @Test
+    void shouldHaveNoOptionThatInjectsAFault() {
+        for (String option : List.of("--in-lab", "--network-out", "--storage=FAILS")) {
+            CommandRun run = new CommandRun();
+            assertEquals(2, run.run(pool.host(option)), option);
         }
     }
 }

@@ -1,8 +1,11 @@
 package dev.liveset.examples.pool;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.control.Reply;
 import dev.liveset.examples.PoolOfOne;
 import dev.liveset.examples.ToolProcess;
 import dev.liveset.io.libvirt.LibvirtHypervisor;
@@ -52,19 +55,18 @@ class HostOfDomainsIT {
                 </domain>
                 """.formatted(WEB));
         // The test driver runs a domain of its own, whose 8 GiB count.
-        try (ToolProcess host = ToolProcess.start(pool.host(
-                "--plain", "--memory", "9 GiB", "--domains", domains.toString(), "--libvirt", "test:///default"))) {
+        try (ToolProcess host = ToolProcess.start(
+                pool.host("--memory", "9 GiB", "--domains", domains.toString(), "--libvirt", "test:///default"))) {
             line(host, "online, liveset lab1, master lab1, not armed, runs .*");
-            host.order("ha on");
-            line(host, "answer ha on: done");
-            host.order("vm add mail 64 MiB");
-            line(host, "answer vm add mail 64 MiB: refused: .* defines no domain 'mail'; it has web\\.");
-            host.order("vm add web 64 MiB");
-            line(host, "answer vm add web 64 MiB: done");
-            host.order("vm start web");
+            pool.order("ha on");
+            Reply unknown = pool.ask("vm add mail 64 MiB");
+            assertNotEquals(0, unknown.code());
+            assertTrue(unknown.text().endsWith(" defines no domain 'mail'; it has web."), unknown::text);
+            pool.order("vm add web 64 MiB");
+            pool.order("vm start web");
             line(host, "web started");
             line(host, "online, .*, runs .*web.*");
-            host.order("vm stop web");
+            pool.order("vm stop web");
             line(host, "web stopped");
         }
     }

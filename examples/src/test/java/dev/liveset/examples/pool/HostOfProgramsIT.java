@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host as a person runs it: typed orders, plain lines, a VM that is a program. */
+/** A host as a person runs it: commands, lines of output, a VM that is a program. */
 @Timeout(120)
 @Tag("slow")
 class HostOfProgramsIT {
@@ -40,11 +40,7 @@ class HostOfProgramsIT {
                 """);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return ToolProcess.start(pool.host(
-                "--plain",
-                "--vm-program",
-                program.toString(),
-                "--run-dir",
-                runDirectory().toString()));
+                "--vm-program", program.toString(), "--run-dir", runDirectory().toString()));
     }
 
     private Path runDirectory() {
@@ -55,16 +51,11 @@ class HostOfProgramsIT {
         host.awaitLine(line -> line.matches("\\d+\\.\\d " + expression), 40);
     }
 
-    private static void order(ToolProcess host, String order) throws InterruptedException {
-        host.order(order);
-        line(host, "answer " + order + ": done");
-    }
-
-    private static void runVm(ToolProcess host) throws InterruptedException {
+    private void runVm(ToolProcess host) throws InterruptedException {
         line(host, "online, liveset lab1, master lab1, armed, runs nothing");
-        order(host, "ha on");
-        order(host, "vm add web 64 MiB");
-        order(host, "vm start web");
+        pool.order("ha on");
+        pool.order("vm add web 64 MiB");
+        pool.order("vm start web");
         line(host, "web started");
         line(host, "online, liveset lab1, master lab1, armed, runs web");
     }
@@ -77,20 +68,16 @@ class HostOfProgramsIT {
     }
 
     @Test
-    void shouldObeyTypedOrders() throws Exception {
+    void shouldStartAndStopAProgramAndLeave() throws Exception {
         try (ToolProcess host = start()) {
             runVm(host);
             ProcessHandle vm = vm();
-            host.order("status");
-            line(host, "answer status: web, 64 MiB, to run, on lab1");
-            host.order("why lab1");
-            line(host, "answer why lab1: STARTED, told by lab1 \\d+ s ago: .*");
             int before = host.lineCount();
-            order(host, "vm stop web");
+            pool.order("vm stop web");
             line(host, "web stopped");
             assertFalse(vm.isAlive());
             host.awaitLine(before, line -> line.endsWith(" runs nothing"), 15); // A host with VMs may not leave.
-            order(host, "leave");
+            host.signal("TERM");
             assertEquals(0, host.awaitExit(30), host::output);
         }
     }

@@ -117,6 +117,11 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
+    /** Returns the configuration that has been set. */
+    public PoolConfig pool() {
+        return pool;
+    }
+
     /**
      * Sets the statefile, the shared disk through which the hosts exchange heartbeats and pool state. Prefer
      * {@link #statefiles}, with which the host can open it again after a remount.

@@ -41,7 +41,7 @@ public final class Notices {
             return Optional.of(ofVm(failed.vm(), status, sentence, nowMillis));
         } else if (event instanceof PoolEvent.WouldHaveFenced fenced) {
             sentence = "This host would have been fenced: "
-                    + HostFailure.cause(fenced.verdict().code()) + ".";
+                    + fenced.verdict().code().cause() + ".";
             return Optional.of(ofHost(self, sentence, nowMillis)
                     .with(Field.CAUSE, fenced.verdict().code()));
         }

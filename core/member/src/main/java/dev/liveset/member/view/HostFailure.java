@@ -88,32 +88,8 @@ public record HostFailure(String host, VerdictCode code, long atMillis, String d
                     case NO_LAST_WORDS -> " came back after a power failure, a crash or a watchdog reset.";
                     case LEFT -> " left the pool cleanly.";
                     case START_REFUSED -> " could not join the pool.";
-                    default -> " was fenced: " + cause(code) + ".";
+                    default -> " was fenced: " + code.cause() + ".";
                 };
-    }
-
-    /** Why a host was fenced or removed, phrased to follow a colon. */
-    public static String cause(VerdictCode code) {
-        return switch (code) {
-            case STATEFILE_LOST -> "it lost its storage while other hosts still had it";
-            case NETWORK_LOST -> "it lost the network but still had storage";
-            case BOTH_LOST -> "it lost both the network and its storage";
-            case RULE2_BROKEN -> "the pool had lost both its storage and another host";
-            case FENCE_REQUESTED, EVICTED -> "the other hosts lost contact with it";
-            case FAULT_HANDLING_STUCK -> "after a fault, the hosts could not agree in time on which should survive";
-            case WATCHDOG_STARVED -> "its heartbeats or statefile writes stalled for too long";
-            case TIME_JUMPED -> "it was frozen for longer than its watchdog timeout";
-            case STATEFILE_REPLACED -> "the statefile was reformatted or replaced";
-            case HEALTH_CHECK_FAILED -> "its management agent failed, or the storage of a VM hung";
-            case OPERATOR -> "an operator forced it to stop while it was running protected VMs";
-            case AGENT_FAILED -> "Liveset hit an internal error";
-            case HOST_REMOVED -> "it stopped responding";
-            case HOST_RESET -> "it reset itself";
-            case HOST_RESTARTED -> "it rebooted";
-            case HOST_POWERED_OFF -> "it is powered off";
-            case LEFT -> "it left the pool cleanly";
-            default -> code.words();
-        };
     }
 
     /** Whether the host has reset itself for a reason that it gave. */

@@ -1,5 +1,5 @@
 /**
- * Executes commands in the running host. {@link dev.liveset.daemon.commands.ControlHandler} dispatches requests from
- * the control socket, and {@link dev.liveset.daemon.commands.StdinHandler} those from standard input.
+ * Executes commands in the running host. {@link dev.liveset.daemon.commands.ControlHandler} dispatches the requests of
+ * the control socket and the page.
  */
 package dev.liveset.daemon.commands;

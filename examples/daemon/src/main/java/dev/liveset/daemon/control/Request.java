@@ -28,7 +28,7 @@ public record Request(List<String> options, List<String> words) {
                 .orElseThrow(() -> invalid(
                         typed.isBlank()
                                 ? "The request is empty."
-                                : "There is no command '" + typed + "'; 'help' lists the commands."));
+                                : "There is no command '" + typed + "'; 'liveset --help' lists the commands."));
     }
 
     /** Returns the words after the command, without flags. Throws {@link LivesetException} if they do not fit it. */

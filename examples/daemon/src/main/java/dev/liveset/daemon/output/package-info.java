@@ -1,2 +1,2 @@
-/** What a running host prints on standard output, either for people or for a supervising program. */
+/** What a running host prints on standard output. */
 package dev.liveset.daemon.output;

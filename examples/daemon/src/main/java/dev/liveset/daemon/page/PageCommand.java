@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Translates the form that the page posts into the words of a {@link Verb}. */
-final class PageCommand {
-    static final List<String> FIELDS = List.of("ha", "tolerate", "vm", "protection", "host", "action");
+public final class PageCommand {
+    /** The fields of the form. */
+    public static final List<String> FIELDS = List.of("ha", "tolerate", "vm", "protection", "host", "action");
 
     /** All that the page's token permits besides settings, by the field and its value. */
     private static final Map<String, Verb> ACTIONS = Map.of(

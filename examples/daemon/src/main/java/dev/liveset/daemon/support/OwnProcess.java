@@ -21,10 +21,15 @@ public final class OwnProcess {
 
     /** Returns a modifiable command line that runs the tool with this process's JVM and class path. */
     public static List<String> command(List<String> jvmOptions) {
+        return command(jvmOptions, MAIN_CLASS);
+    }
+
+    /** Like {@link #command(List)}, for another main class. */
+    public static List<String> command(List<String> jvmOptions, String mainClass) {
         List<String> command = new ArrayList<>();
         command.add(java());
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         return command;
     }
 

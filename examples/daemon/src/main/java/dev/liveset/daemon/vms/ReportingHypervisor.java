@@ -1,7 +1,6 @@
 package dev.liveset.daemon.vms;
 
 import dev.liveset.VmId;
-import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -11,15 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Wraps a hypervisor, and prints each start, stop and move of a VM. */
 public final class ReportingHypervisor extends ForwardingHypervisor {
-    private final HostOutput output;
+    private final BiConsumer<String, String> output;
     private final Map<VmId, String> names = new ConcurrentHashMap<>();
     private volatile Supplier<Optional<Set<VmId>>> poolVms = Optional::empty;
 
-    public ReportingHypervisor(Hypervisor delegate, HostOutput output) {
+    /** @param output is told the VM's name, and what has happened to it */
+    public ReportingHypervisor(Hypervisor delegate, BiConsumer<String, String> output) {
         super(delegate);
         this.output = output;
     }
@@ -31,15 +32,15 @@ public final class ReportingHypervisor extends ForwardingHypervisor {
         try {
             super.start(vm, permit);
         } catch (Exception e) {
-            output.vm(vm.name(), "did not start: " + e.getMessage());
+            output.accept(vm.name(), "did not start: " + e.getMessage());
             throw e;
         }
-        output.vm(vm.name(), "started");
+        output.accept(vm.name(), "started");
     }
 
     @Override
     protected void afterStop(VmId vm) {
-        output.vm(names.getOrDefault(vm, vm.toString()), "stopped");
+        output.accept(names.getOrDefault(vm, vm.toString()), "stopped");
     }
 
     @Override
@@ -51,6 +52,6 @@ public final class ReportingHypervisor extends ForwardingHypervisor {
     @Override
     public void move(VmMove order) throws Exception {
         super.move(order);
-        output.vm(order.vm().name(), "moved to " + order.to().name());
+        output.accept(order.vm().name(), "moved to " + order.to().name());
     }
 }

@@ -3,8 +3,6 @@ package dev.liveset.daemon.vms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.VmId;
-import dev.liveset.daemon.output.PlainOutput;
-import dev.liveset.daemon.support.TestPool;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
@@ -23,8 +21,7 @@ class ReportingHypervisorTest {
     @Test
     void shouldForgetTheNameOfAVmThatHasLeftThePool() throws Exception {
         List<String> lines = new ArrayList<>();
-        Hypervisor hypervisor =
-                new ReportingHypervisor(new Idle(), new PlainOutput(TestPool.POOL, (text, wait) -> lines.add(text)));
+        Hypervisor hypervisor = new ReportingHypervisor(new Idle(), (vm, what) -> lines.add(vm + " " + what));
         hypervisor.start(vm(REMOVED, "old"), PERMIT);
         hypervisor.start(vm(KEPT, "db"), PERMIT);
         hypervisor.attach(() -> Optional.of(Set.of(KEPT, NEXT)));

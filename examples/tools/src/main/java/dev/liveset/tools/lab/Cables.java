@@ -1,15 +1,11 @@
 package dev.liveset.tools.lab;
 
-import dev.liveset.daemon.output.Message;
-import dev.liveset.daemon.process.FaultInjector;
-import dev.liveset.heartbeat.HeartbeatChannel;
-import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
 
 /** The virtual network and storage cables of a lab host. The lab unplugs them by sending messages to the host. */
-public final class Cables implements FaultInjector {
+final class Cables {
     /** The effect of the storage cable on I/O. */
-    private enum Storage {
+    enum Storage {
         /** I/O succeeds. */
         PLUGGED,
         /** I/O hangs, and completes when the cable is plugged in again. */
@@ -21,33 +17,15 @@ public final class Cables implements FaultInjector {
     private volatile boolean network = true;
     private Storage storage = Storage.PLUGGED;
 
-    @Override
-    public StatefileVdi wrap(StatefileVdi statefile) {
-        return new FaultyVdi(statefile, this);
-    }
-
-    @Override
-    public HeartbeatChannel wrap(HeartbeatChannel channel) {
-        return new FaultyChannel(channel, this);
-    }
-
-    @Override
-    public boolean apply(Message message) {
-        switch (message.verb()) {
-            case "network" -> network = message.isTrue("plugged");
-            case "storage" -> storage(Storage.valueOf(message.text("state")));
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    void network(boolean plugged) {
+        network = plugged;
     }
 
     boolean network() {
         return network;
     }
 
-    private synchronized void storage(Storage state) {
+    synchronized void storage(Storage state) {
         storage = state;
         notifyAll();
     }

@@ -2,7 +2,6 @@ package dev.liveset.tools.lab;
 
 import dev.liveset.HostConfig;
 import dev.liveset.HostSet;
-import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.support.LogOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

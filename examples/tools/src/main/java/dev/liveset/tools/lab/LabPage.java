@@ -1,8 +1,6 @@
 package dev.liveset.tools.lab;
 
-import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.page.HostPage;
-import dev.liveset.daemon.page.PageMessages;
 import dev.liveset.daemon.page.PageSource;
 import dev.liveset.recovery.CommandResult;
 import java.util.HashMap;

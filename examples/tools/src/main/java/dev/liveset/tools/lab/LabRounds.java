@@ -1,7 +1,6 @@
 package dev.liveset.tools.lab;
 
 import dev.liveset.VmId;
-import dev.liveset.daemon.output.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

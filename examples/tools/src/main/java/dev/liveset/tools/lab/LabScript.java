@@ -2,7 +2,6 @@ package dev.liveset.tools.lab;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
-import dev.liveset.daemon.output.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

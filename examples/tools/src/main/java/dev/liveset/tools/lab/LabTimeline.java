@@ -1,7 +1,6 @@
 package dev.liveset.tools.lab;
 
 import dev.liveset.HostSet;
-import dev.liveset.daemon.output.Message;
 import dev.liveset.tools.timeline.Incident;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;

@@ -1,6 +1,5 @@
 package dev.liveset.tools.lab;
 
-import dev.liveset.daemon.output.Message;
 import java.util.List;
 
 /** Asks the lab's hosts for their verdicts about a host, and prints them. */

@@ -2,7 +2,6 @@ package dev.liveset.tools.lab;
 
 import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
-import dev.liveset.daemon.output.Message;
 import dev.liveset.daemon.support.OwnProcess;
 import dev.liveset.io.ProcessGroup;
 import java.io.BufferedReader;
@@ -13,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -152,12 +150,10 @@ final class Machine {
 
     private void boot() throws IOException {
         lab.story().boots(index);
-        List<String> command = OwnProcess.command(SMALL_JVM);
-        command.addAll(List.of("host", "--retry", "--in-lab"));
+        List<String> command = OwnProcess.command(SMALL_JVM, LabHost.class.getName());
         command.addAll(lab.setup().options(name));
-        command.addAll(List.of("--pool", lab.files().poolFile().toString(), "--id", id));
+        command.addAll(List.of("--pool", lab.files().poolFile().toString(), "--name", name));
         command.addAll(List.of("--state-dir", lab.files().stateOf(name).toString()));
-        command.addAll(List.of("--boot-id", UUID.randomUUID().toString()));
         command.addAll(List.of("--memory", lab.memoryMib() + " MiB"));
         Path log = lab.log().file().orElse(lab.files().logOf(name));
         command.addAll(List.of("--log-file", log.toAbsolutePath().toString()));

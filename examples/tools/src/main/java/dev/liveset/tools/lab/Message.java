@@ -1,18 +1,18 @@
-package dev.liveset.daemon.output;
+package dev.liveset.tools.lab;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One line of the protocol between a host and its supervisor, such as the lab: a verb and named fields, separated by
+ * One line of the protocol between the lab and one of its hosts: a verb and named fields, separated by
  * tabs.
  *
  * @param verb the type of the message
  * @param fields the fields, in order
  */
-public record Message(String verb, Map<String, String> fields) {
+record Message(String verb, Map<String, String> fields) {
     /** A message with fields given as key, value, key, value... */
-    public static Message of(String verb, Object... keysAndValues) {
+    static Message of(String verb, Object... keysAndValues) {
         Map<String, String> fields = new LinkedHashMap<>();
         for (int at = 0; at + 1 < keysAndValues.length; at += 2) {
             fields.put(String.valueOf(keysAndValues[at]), String.valueOf(keysAndValues[at + 1]));
@@ -21,7 +21,7 @@ public record Message(String verb, Map<String, String> fields) {
     }
 
     /** Reads a line; a field without a value is ignored. */
-    public static Message parse(String line) {
+    static Message parse(String line) {
         String[] parts = line.split("\t", -1);
         Map<String, String> fields = new LinkedHashMap<>();
         for (int at = 1; at < parts.length; at++) {
@@ -34,7 +34,7 @@ public record Message(String verb, Map<String, String> fields) {
     }
 
     /** The message as one line, without a line break. */
-    public String line() {
+    String line() {
         StringBuilder line = new StringBuilder(verb);
         fields.forEach((key, value) -> line.append('\t')
                 .append(key)
@@ -44,12 +44,12 @@ public record Message(String verb, Map<String, String> fields) {
     }
 
     /** The field, or an empty string. */
-    public String text(String key) {
+    String text(String key) {
         return fields.getOrDefault(key, "");
     }
 
     /** The field as a number; -1 when it is missing or not a number. */
-    public long number(String key) {
+    long number(String key) {
         try {
             return Long.parseLong(text(key));
         } catch (NumberFormatException e) {
@@ -57,7 +57,7 @@ public record Message(String verb, Map<String, String> fields) {
         }
     }
 
-    public boolean isTrue(String key) {
+    boolean isTrue(String key) {
         return Boolean.parseBoolean(text(key));
     }
 }

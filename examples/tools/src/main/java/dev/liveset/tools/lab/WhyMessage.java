@@ -1,8 +1,7 @@
-package dev.liveset.daemon.process;
+package dev.liveset.tools.lab;
 
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
-import dev.liveset.daemon.output.Message;
 import dev.liveset.runtime.ToldVerdict;
 import dev.liveset.runtime.host.HostRuntime;
 import java.util.ArrayList;

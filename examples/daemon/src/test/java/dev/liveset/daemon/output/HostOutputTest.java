@@ -3,7 +3,6 @@ package dev.liveset.daemon.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.LivesetException;
 import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.agent.step.PoolStatus;
@@ -12,9 +11,11 @@ import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.internal.Phase;
 import dev.liveset.internal.PoolState;
+import dev.liveset.member.view.StatusLines;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.runtime.host.PoolListener;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,10 +23,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class PlainOutputTest {
+class HostOutputTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final PlainOutput lines = new PlainOutput(
-            TestPool.POOL, new OutputQueue(new PrintStream(out, false, StandardCharsets.UTF_8)), System.nanoTime());
+    private final HostOutput lines =
+            new HostOutput(new PrintStream(out, false, StandardCharsets.UTF_8), System.nanoTime());
+    private final PoolListener agent = new StatusLines(lines::say).of(TestPool.POOL);
 
     private static PoolStatus status(long liveset, int master, boolean armed, int weight, List<Claim> claims) {
         return new PoolStatus(
@@ -61,9 +63,9 @@ class PlainOutputTest {
     @Test
     void shouldSayTheStateInWordsWhenItChangesAndNotWhenOnlyOtherThingsDo() {
         List<Claim> web = List.of(new Claim(new VmId(0, 7), new Permit(64, 1, 0, 1), ClaimState.RUNNING));
-        lines.onEvent(new PoolEvent.StatusChanged(status(0, -1, false, 1, List.of())));
-        lines.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, web)));
-        lines.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 2, web)));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0, -1, false, 1, List.of())));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, web)));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 2, web)));
         assertEquals(
                 List.of(
                         "offline, liveset nobody, master nobody, not armed, runs nothing",
@@ -76,10 +78,10 @@ class PlainOutputTest {
         List<Claim> claims = IntStream.range(7, 17)
                 .mapToObj(vm -> new Claim(new VmId(0, vm), new Permit(64, vm, 0, 1), ClaimState.RUNNING))
                 .toList();
-        lines.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, claims.subList(1, 10))));
-        lines.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, claims)));
-        lines.onEvent(new PoolEvent.StatusChanged(status(0b011, 0, true, 1, claims)));
-        lines.onEvent(new PoolEvent.StatusChanged(status(0b011, 0, true, 1, claims.subList(1, 10))));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, claims.subList(1, 10))));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0b111, 0, true, 1, claims)));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0b011, 0, true, 1, claims)));
+        agent.onEvent(new PoolEvent.StatusChanged(status(0b011, 0, true, 1, claims.subList(1, 10))));
         assertEquals(
                 List.of(
                         "runs 10 VMs, now web",
@@ -90,7 +92,7 @@ class PlainOutputTest {
 
     @Test
     void shouldHaveSaidWhyItFencesWhenTheResetComes() {
-        lines.onEvent(new PoolEvent.HostRemoved(new Verdict(VerdictCode.HOST_REMOVED, 2, List.of()), 1));
+        agent.onEvent(new PoolEvent.HostRemoved(new Verdict(VerdictCode.HOST_REMOVED, 2, List.of()), 1));
         lines.fencing("no\u001b[2J\nway");
         String text = out.toString(StandardCharsets.UTF_8);
         assertTrue(text.contains("removed h3: it stopped responding"), text);
@@ -99,10 +101,10 @@ class PlainOutputTest {
 
     @Test
     void shouldSayOnceWhyItCannotJoinHoweverOftenItTries() {
-        lines.stopped(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "no disk");
-        lines.stopped(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "no disk");
+        lines.stopped("no disk");
+        lines.stopped("no disk");
         lines.joined();
-        lines.stopped(LivesetException.Code.CANNOT_ACCESS_STATEFILE, "no disk");
+        lines.stopped("no disk");
         assertEquals(List.of("not joined: no disk", "joined", "stopped: no disk"), said());
     }
 }

@@ -1,8 +1,7 @@
-package dev.liveset.daemon.process;
+package dev.liveset.tools.lab;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.step.Command;
-import dev.liveset.daemon.output.Message;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolCommand;
 
@@ -20,7 +19,6 @@ final class MessageParser {
             case "shutdown" -> pool(new PoolCommand.ShutdownVm(id(order)));
             case "move" -> pool(new PoolCommand.MoveVm(id(order), (int) order.number("host")));
             case "master" -> new Command.RequestMaster(order.isTrue("wanted"));
-            case "leave" -> new Command.Leave(order.isTrue("force"));
             default -> null;
         };
     }

@@ -1,62 +1,42 @@
-package dev.liveset.daemon.output;
+package dev.liveset.tools.lab;
 
 import dev.liveset.LivesetException;
 import dev.liveset.agent.step.PoolEvent;
 import dev.liveset.agent.step.PoolStatus;
-import dev.liveset.daemon.support.PlainText;
+import dev.liveset.daemon.output.OutputQueue;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.runtime.host.PoolListener;
 import java.util.StringJoiner;
 
-/** The machine-readable output of a host, for a supervisor such as the lab. Each line is a {@link Message}. */
-public final class MessageOutput implements HostOutput {
+/** What a host of the lab reports on its standard output. Each line is a {@link Message}. */
+final class MessageOutput implements PoolListener {
     private static final long LAST_LINE_MILLIS = 50; // Enough for a busy machine, and short compared with any timeout.
     private static final long FAILED_MILLIS = 1_000;
 
     private final OutputQueue outbox;
 
-    public MessageOutput(OutputQueue outbox) {
+    MessageOutput(OutputQueue outbox) {
         this.outbox = outbox;
     }
 
-    @Override
-    public void began(long pid) {
+    void began(long pid) {
         outbox.send(Message.of("hello", "pid", pid).line());
     }
 
-    @Override
-    public void joined() {
-        outbox.send(Message.of("joined").line());
-    }
-
-    @Override
-    public void stopped(LivesetException.Code code, String why) {
+    void stopped(LivesetException.Code code, String why) {
         outbox.send(Message.of("failed", "why", why, "code", code).line(), FAILED_MILLIS);
     }
 
-    @Override
-    public void left() {
-        outbox.send(Message.of("left").line(), LAST_LINE_MILLIS);
-    }
-
-    @Override
-    public void fencing(String reason) {
+    void fencing(String reason) {
         outbox.send(Message.of("fencing", "reason", reason).line(), LAST_LINE_MILLIS);
     }
 
-    @Override
-    public void vm(String name, String what) {
+    void vm(String name, String what) {
         outbox.send(Message.of("vm", "name", name, "what", what).line());
     }
 
-    @Override
-    public void warning(String sentence) {
+    void warning(String sentence) {
         outbox.send(Message.of("warning", "text", sentence).line());
-    }
-
-    /** The reply to a typed command is plain text in this format too. */
-    @Override
-    public void answer(String order, String text) {
-        outbox.send(PlainText.of("answer " + order + ": " + text));
     }
 
     @Override

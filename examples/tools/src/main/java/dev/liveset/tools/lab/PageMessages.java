@@ -1,6 +1,7 @@
-package dev.liveset.daemon.page;
+package dev.liveset.tools.lab;
 
-import dev.liveset.daemon.output.Message;
+import dev.liveset.daemon.page.PageCommand;
+import dev.liveset.daemon.page.PageSource;
 import dev.liveset.recovery.CommandResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,9 +9,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Carries page requests from the lab to one of its hosts, and the responses back, as {@link Message}s. */
-public final class PageMessages {
+final class PageMessages {
     /** The verb of a question; its field {@code what} is picture, metrics or order. */
-    public static final String VERB = "page";
+    static final String VERB = "page";
 
     /** Stands for the end of a line within a line: ASCII's record separator. */
     private static final char NEXT = '\u001e';
@@ -18,7 +19,7 @@ public final class PageMessages {
     private PageMessages() {}
 
     /** Answers a question at a host, now or later. */
-    public static void answer(PageSource pool, Message question, Consumer<String> out) {
+    static void answer(PageSource pool, Message question, Consumer<String> out) {
         if (question.text("what").equals("order")) {
             var unused = pool.order(question.fields()).thenAccept(result -> out.accept(answer(question, result)));
         } else {
@@ -34,7 +35,7 @@ public final class PageMessages {
     }
 
     /** The fields of a question that asks for a change, as name, value…; only what {@link PageCommand} knows. */
-    public static Object[] order(Map<String, String> fields) {
+    static Object[] order(Map<String, String> fields) {
         List<Object> question = new ArrayList<>(List.of("what", "order"));
         for (String name : PageCommand.FIELDS) {
             if (fields.containsKey(name)) {
@@ -46,7 +47,7 @@ public final class PageMessages {
     }
 
     /** The text of an answer, with its lines. */
-    public static String text(Message answer) {
+    static String text(Message answer) {
         return answer.text("sentence").replace(NEXT, '\n');
     }
 }
