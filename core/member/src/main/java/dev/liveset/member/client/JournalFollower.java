@@ -29,6 +29,7 @@ final class JournalFollower {
     private final Map<Channel, Long> positions = new WeakHashMap<>();
 
     private boolean knowsBeginning;
+    private boolean wantsPast;
 
     /** Kept while the executor rejects them. */
     private List<Positioned> undelivered = List.of();
@@ -49,6 +50,7 @@ final class JournalFollower {
 
     /** Without a position, it asks now, so that the listener gets the events of the application's next command. */
     void begin(OptionalLong position) {
+        wantsPast = position.isPresent();
         try {
             if (position.isPresent()) {
                 if (!channels.areSeveral()) {
@@ -111,7 +113,7 @@ final class JournalFollower {
 
     private void deliver(Positioned event) {
         try {
-            if (isWanted.getAsBoolean()) {
+            if (isWanted.getAsBoolean() && (wantsPast || !event.entry().isPast())) {
                 listener.onEvent(StoredEvent.of(event));
             }
         } catch (RuntimeException | Error e) {

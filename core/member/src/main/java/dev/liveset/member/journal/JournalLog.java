@@ -40,7 +40,11 @@ public final class JournalLog {
     public record Positioned(JournalEntry entry, long position) {}
 
     /** @param shown what a reader gets at this position; null for the repetition of something that it has had */
-    private record Item(Positioned event, Positioned shown) {}
+    private record Item(Positioned event, Positioned shown, boolean isPast) {
+        Item asPast() {
+            return new Item(event, shown, true);
+        }
+    }
 
     private final NavigableMap<Long, Item> byPosition = new TreeMap<>();
     private final Map<Integer, NavigableMap<Long, Positioned>> byAuthor = new TreeMap<>();
@@ -62,6 +66,7 @@ public final class JournalLog {
     /** This host's stamp before its first new entry, until it has compared its log with another. Null from then on. */
     private Map<Integer, Long> beforeComparing = new HashMap<>();
 
+    private PastEvents past = PastEvents.before(0);
     private long droppedPosition;
     private long gapMillis = -GAP_MILLIS;
     private int trimSize = CAPACITY + SLACK;
@@ -145,11 +150,27 @@ public final class JournalLog {
         if (skipped.containsKey(entry.author()) && entry.stamp() > skipped.get(entry.author())) {
             return false; // This log may have it. Otherwise it comes again when the skipped entries are in.
         }
+        long before = position();
         if (entry.previous() > known) {
             noteLoss(nowMillis);
         }
         append(entry, nowMillis);
+        if (past.contains(entry, nowMillis)) {
+            byPosition.tailMap(before, false).replaceAll((position, item) -> item.asPast());
+        }
         return true;
+    }
+
+    /** Call this when the stored entries have been restored. */
+    synchronized void onLoaded(boolean isWhole, long nowMillis) {
+        past = isWhole && !byPosition.isEmpty()
+                ? PastEvents.before(byPosition.firstKey() / PER_MILLI)
+                : PastEvents.untilNow(nowMillis);
+    }
+
+    /** Takes the newest stamp of each author that another host has. */
+    synchronized void onStated(long[] theirs, long nowMillis) {
+        past.onStated(theirs, nowMillis);
     }
 
     /** A trimmed log has many holes, and a host that copies it reports them together. */
@@ -203,7 +224,7 @@ public final class JournalLog {
         Positioned shown = isLate ? gap(entry.millis(), position) : event;
         Map<JournalEntry, JournalEntry> ofTopic = namersOf(entry);
         boolean isRepetition = entry.repeats(state) || ofTopic.containsKey(entry) || ofTopic.containsValue(entry);
-        byPosition.put(position, new Item(event, isRepetition ? null : shown));
+        byPosition.put(position, new Item(event, isRepetition ? null : shown, false));
         history = null;
     }
 
@@ -342,11 +363,15 @@ public final class JournalLog {
             events.add(gap(nowMillis, from));
         }
         byPosition.tailMap(from, false).values().stream()
-                .map(Item::shown)
-                .filter(Objects::nonNull)
-                .map(this::named)
+                .filter(item -> item.shown != null)
+                .map(this::forReaders)
                 .forEach(events::add);
         return Collections.unmodifiableList(events);
+    }
+
+    private Positioned forReaders(Item item) {
+        Positioned event = named(item.shown);
+        return item.isPast ? new Positioned(event.entry.with(Field.PAST, true), event.position) : event;
     }
 
     /** Returns the events in an order that does not depend on when they arrived. */
