@@ -13,6 +13,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.formats.StatefileDump;
 import dev.liveset.member.KeyChange.Stage;
+import dev.liveset.member.support.MemberKeys;
 import dev.liveset.observer.PoolObserver;
 import dev.liveset.observer.udp.UdpPoolObserver;
 import dev.liveset.runtime.FileStatefileVdi;
@@ -159,6 +160,47 @@ class DefaultKeyTest {
         assertTrue(refusal(newcomer).contains("The pool has a key"));
         try (Member member = a.builder().join().join()) {
             awaitBeside(statefile(), member.keys());
+        }
+    }
+
+    @Test
+    void shouldRestoreAnUnusableKeyFileButLeaveThatOfAnotherStage() throws Exception {
+        Path file = KeyFiles.beside(Files.createFile(statefile()));
+        MemberKeys keys = new MemberKeys(null, root.resolve("a"));
+        keys.create(statefile());
+        String sound = Files.readString(file);
+        assertFalse(keys.repair(statefile()));
+
+        for (String damaged : List.of(
+                "", "garbage\n", sound.substring(0, 40), PoolKeys.random().text())) {
+            Files.writeString(file, damaged);
+            assertTrue(keys.repair(statefile()), damaged);
+            assertEquals(sound, Files.readString(file));
+        }
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertTrue(keys.repair(statefile()));
+        assertPrivate(file);
+
+        Files.writeString(file, sound + PoolKeys.random().text());
+        assertFalse(keys.repair(statefile()));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldListAKeyFileThatItCannotRestoreUntilItCan() throws Exception {
+        TestMachine a = new TestMachine(root, "a", UUID.randomUUID());
+        creator(a).join().join().close();
+        Path file = KeyFiles.beside(statefile());
+        Files.delete(file);
+        Files.createDirectory(file);
+        try (Member member = a.builder().join().join()) {
+            Callable<Boolean> isListed = () -> member.view().join().problems().stream()
+                    .anyMatch(problem -> problem.code() == Problem.Code.KEY_FILE_DAMAGED);
+            await(isListed);
+
+            Files.delete(file);
+            awaitBeside(statefile(), member.keys());
+            await(() -> !isListed.call());
         }
     }
 

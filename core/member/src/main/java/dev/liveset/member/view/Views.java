@@ -254,6 +254,12 @@ public final class Views {
                             + ", so anyone on its network can forge heartbeats and commands.",
                     "Change the pool's key, or decline one on every host."));
         }
+        supervisor
+                .keyFileTrouble()
+                .ifPresent(why -> found.add(Finding.of(
+                        Problem.Code.KEY_FILE_DAMAGED,
+                        why,
+                        "Let this host write that file, or copy pool.key from its state directory there.")));
         Network now = network;
         if (now != null && supervisor.isActive()) {
             found.addAll(Networks.problems(now.pool, now.self, now.channel));

@@ -96,7 +96,7 @@ final class Conditions {
         pool(moment -> false, HOST_RELEASE_TOO_OLD, HOST_DEGRADED, HOST_CANNOT_DRAIN, HOST_MANAGEMENT_UNHEALTHY);
         pool(moment -> false, OWN_MANAGEMENT_UNHEALTHY, HYPERVISOR_WARNING);
         pool(moment -> false, STORAGE_WARNING, STATEFILE_RESTORED, STATE_DIRECTORY_FULL, NETWORK_DOWN, PACKETS_LOST);
-        pool(moment -> false, TIMINGS_TIGHT, NO_KEY);
+        pool(moment -> false, TIMINGS_TIGHT, NO_KEY, Problem.Code.KEY_FILE_DAMAGED);
         pool(moment -> false, VM_ANTI_AFFINITY, VM_HUNG, VM_KEEPS_ENDING, VM_ENDED_OFTEN, VM_DISK_LOST, VM_DISK_FULL);
         pool(moment -> false, VM_GONE, VM_UNFIT_HOSTS, VM_CANNOT_RESTART, VM_UNMANAGED, VM_PAUSED, VM_RAN_TWICE);
         pool(
