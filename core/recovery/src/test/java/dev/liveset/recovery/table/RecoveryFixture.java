@@ -9,6 +9,7 @@ import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmStop;
+import dev.liveset.recovery.assembly.TableRecovery;
 import dev.liveset.recovery.moves.AutoMoves;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.liveset.tools.whatif;
 
-import dev.liveset.daemon.support.SafeXml;
+import dev.liveset.tools.xml.SafeXml;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,2 +1,2 @@
-/** Commands that format, inspect and repair a statefile without a running host. */
+/** Prepares the statefile of a new pool. */
 package dev.liveset.daemon.admin.statefile;

@@ -1,2 +1,0 @@
-/** Reads {@code xhad.conf}, the configuration file of XenServer's HA daemon. */
-package dev.liveset.daemon.xhad;

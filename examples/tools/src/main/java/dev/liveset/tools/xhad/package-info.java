@@ -1,0 +1,2 @@
+/** Reads {@code xhad.conf}, the configuration file of XenServer's HA daemon. */
+package dev.liveset.tools.xhad;

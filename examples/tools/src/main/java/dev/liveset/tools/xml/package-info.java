@@ -1,0 +1,2 @@
+/** Opens XML from other programs without following its external references. */
+package dev.liveset.tools.xml;
