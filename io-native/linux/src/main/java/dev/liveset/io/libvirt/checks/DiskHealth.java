@@ -33,8 +33,6 @@ final class DiskHealth {
     private Requests settled;
     private long sinceNanos;
     private boolean isFull;
-    /** Whether the first of the present errors was reported as it happened. Any other may have lasted long. */
-    private boolean isOnsetKnown;
 
     /** @param settled see {@link #settled} */
     DiskHealth(Requests settled) {
@@ -60,10 +58,7 @@ final class DiskHealth {
             missing.removeAll(given);
             missing.removeAll(likely);
         } else {
-            if (missing.isEmpty()) {
-                sinceNanos = nowNanos;
-                isOnsetKnown = heard != null;
-            }
+            sinceNanos = missing.isEmpty() ? nowNanos : sinceNanos;
             missing.addAll(needed);
         }
         likely.clear();
@@ -108,7 +103,7 @@ final class DiskHealth {
      * a failed write that some request has followed, it shows whether that was the retry, or a cache hiding a dead disk.
      */
     boolean wantsRead(long nowNanos) {
-        boolean isFresh = isFailing() && isOnsetKnown && nowNanos - sinceNanos < LASTING_NANOS;
+        boolean isFresh = isFailing() && nowNanos - sinceNanos < LASTING_NANOS;
         return isFresh && !isFull && (missing.equals(Set.of(Proof.ANY_REQUEST)) || likely.containsAll(missing));
     }
 
@@ -118,7 +113,8 @@ final class DiskHealth {
 
     /** Returns the failed requests that are no reason for a restart, because they have passed or the disk was full. */
     Requests settled() {
-        return settled;
+        // A new agent could not tell that a request has followed the errors, and would restart an idle guest.
+        return likely.containsAll(missing) ? failed : settled;
     }
 
     DiskError error(long nowNanos) {

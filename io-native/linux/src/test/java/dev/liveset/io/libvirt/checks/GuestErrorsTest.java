@@ -223,6 +223,7 @@ class GuestErrorsTest implements GuestErrors.Qemu {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldFindAnErrorFromWhileNothingListened(boolean isNewAgent) {
+        isDead = true;
         failUnheard(READ);
         if (isNewAgent) {
             startAgent();
@@ -230,6 +231,24 @@ class GuestErrorsTest implements GuestErrors.Qemu {
             session++;
         }
         assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
+    void shouldSpareAnIdleGuestWhoseReadHasFailedWhileNothingListened() {
+        failUnheard(READ);
+        startAgent();
+
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @Test
+    void shouldSpareAGuestThatHasRecoveredJustBeforeTheAgentEnds() {
+        fail(WRITE);
+        serve(WRITE);
+        pass(1);
+        startAgent();
+
+        assertEquals(DiskError.NONE, pass(100));
     }
 
     @Test
