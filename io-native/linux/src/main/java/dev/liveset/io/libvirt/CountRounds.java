@@ -29,8 +29,17 @@ final class CountRounds implements Runnable {
     @Override
     public void run() {
         try {
-            while (!closed.await(pauseMillis(), TimeUnit.MILLISECONDS)) {
-                countAll(counters.get());
+            long restedMillis = 0;
+            for (long pause = pauseMillis(); !closed.await(pause, TimeUnit.MILLISECONDS); pause = pauseMillis()) {
+                restedMillis += pause;
+                // An idle guest gets the last turn that keeps it within the longest pause.
+                if (restedMillis + pause > MAX_PAUSE_MILLIS) {
+                    restedMillis = 0;
+                    countAll(counters.get());
+                } else {
+                    countAll(
+                            counters.get().stream().filter(StampCounter::isBusy).toList());
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

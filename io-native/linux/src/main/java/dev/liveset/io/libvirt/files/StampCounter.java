@@ -43,6 +43,7 @@ public final class StampCounter {
 
     private volatile Run run = new Run(Map.of(), Map.of(), image -> Optional.empty());
     private Run ended;
+    private volatile boolean isBusy = true;
 
     public StampCounter(TimeMarks marks, VmId vm) {
         mark = marks.counts(vm);
@@ -59,6 +60,7 @@ public final class StampCounter {
                 .forEach(image -> fileKey(image).ifPresent(ownFiles::add));
         next.images.keySet().removeIf(place -> !recorded.containsKey(place.key()));
         run = next;
+        isBusy = true;
     }
 
     private static Optional<Object> fileKey(Path image) {
@@ -72,6 +74,11 @@ public final class StampCounter {
 
     private boolean wasOpen(Path image) {
         return fileKey(image).filter(ownFiles::contains).isPresent();
+    }
+
+    /** Whether the last look has found something to count. Does not block. */
+    public boolean isBusy() {
+        return isBusy;
     }
 
     /** Returns the directories that counting touches, beside the shared one. Does not block. */
@@ -140,6 +147,7 @@ public final class StampCounter {
                 written.put(place, state);
             }
         });
+        isBusy = !written.isEmpty();
         if (written.isEmpty()) {
             return;
         }

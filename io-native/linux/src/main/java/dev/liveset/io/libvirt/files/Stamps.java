@@ -118,11 +118,14 @@ public final class Stamps {
         return target;
     }
 
-    /** Returns the stamps and the firmware state, whose loss or change could alter a verdict. */
+    /**
+     * Returns the stamps and the firmware state, whose loss or change could alter a verdict. A stamp's second copy matters
+     * only after the first is lost.
+     */
     List<Path> files() {
         List<Path> files = new ArrayList<>();
         for (Place place : places.keySet()) {
-            files.addAll(place.stampFiles);
+            files.add(place.stampFiles.get(0));
             if (!place.what.equals(DISKS)) {
                 files.add(place.path);
             }
