@@ -6,6 +6,7 @@ import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.region.Geometry;
+import dev.liveset.codec.region.SlotCodec;
 import dev.liveset.codec.region.SlotLayout;
 import dev.liveset.codec.section.GlobalSectionLayout;
 import dev.liveset.codec.section.HostSectionLayout;
@@ -24,6 +25,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class MirroredVdi implements StatefileVdi {
     private static final int SECTION = GlobalSectionLayout.SECTION_BYTES;
+    private static final int WHOLE_COPY_BYTES = 1 << 20;
 
     /**
      * A section or a slot, with its offset on each disk.
@@ -86,16 +88,19 @@ public final class MirroredVdi implements StatefileVdi {
         return mirror;
     }
 
-    /** Returns the number of VMs that both disks have room for. */
-    int maxVms() throws IOException {
+    /** Returns the room that both disks have. */
+    Geometry smaller() throws IOException {
         findGeometry();
-        return Math.min(geometry.maxVms(), mirrorGeometry.maxVms());
+        return new Geometry(
+                pool.hostCount(),
+                Math.min(geometry.maxVms(), mirrorGeometry.maxVms()),
+                geometry.isCompact() || mirrorGeometry.isCompact());
     }
 
     private void findGeometry() throws IOException {
         if (mirrorGeometry == null) {
-            geometry = new Geometry(pool.hostCount(), StatefileMove.maxVms(disk, pool, keys));
-            mirrorGeometry = new Geometry(pool.hostCount(), StatefileMove.maxVms(mirror, pool, keys));
+            geometry = StatefileRoom.of(disk, pool, keys).geometry(pool.hostCount());
+            mirrorGeometry = StatefileRoom.of(mirror, pool, keys).geometry(pool.hostCount());
         }
     }
 
@@ -156,7 +161,7 @@ public final class MirroredVdi implements StatefileVdi {
         }
         copiedHosts |= hosts;
         for (int left = toCopy.size(); left > 0; left = hasTime.getAsBoolean() ? left - 1 : 0) {
-            if (copyIfDifferent(toCopy.peek())) {
+            if (copyIfDifferent(usedPart(toCopy.peek()))) {
                 toCopy.add(toCopy.peek());
             }
             toCopy.remove();
@@ -187,6 +192,20 @@ public final class MirroredVdi implements StatefileVdi {
         }
     }
 
+    /** Shortens a large slot of a master region to the part that is in use, or to that of the VM records. */
+    private Piece usedPart(Piece whole) throws IOException {
+        if (whole.kind != RegionKind.MASTER || geometry.isCompact() || whole.bytes <= WHOLE_COPY_BYTES) {
+            return whole;
+        }
+        int records = new Geometry(1, geometry.maxVms(), true).slotBytes(whole.kind) + CheckedMemory.PAGE_BYTES;
+        try (CheckedMemory start = CheckedMemory.allocate(records)) {
+            disk.read(whole.offset, start.buffer(0, records));
+            long used = Math.max(records, SlotCodec.usedBytes(start, 0, records, whole.kind));
+            int bytes = Geometry.toPages((int) Math.min(whole.bytes, used));
+            return new Piece(whole.offset, whole.mirrorOffset, bytes, whole.host, whole.kind);
+        }
+    }
+
     private boolean copyIfDifferent(Piece piece) throws IOException {
         try (CheckedMemory here = CheckedMemory.allocate(piece.bytes);
                 CheckedMemory there = CheckedMemory.allocate(piece.bytes)) {
@@ -208,7 +227,7 @@ public final class MirroredVdi implements StatefileVdi {
                 RegionStore regions = new RegionStore(codec, disk)) {
             byte[] newest = regions.newestSlot(piece.host, piece.kind);
             if (newest != null) {
-                slot.putBytes(0, newest, 0, piece.bytes);
+                slot.putBytes(0, newest, 0, Math.min(newest.length, piece.bytes));
             }
         }
     }

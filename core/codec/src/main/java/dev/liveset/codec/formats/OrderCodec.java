@@ -15,6 +15,7 @@ import static dev.liveset.codec.packet.CommandLayout.FROM;
 import static dev.liveset.codec.packet.CommandLayout.GENERATION;
 import static dev.liveset.codec.packet.CommandLayout.INCARNATION;
 import static dev.liveset.codec.packet.CommandLayout.KIND;
+import static dev.liveset.codec.packet.CommandLayout.LONG_BYTES;
 import static dev.liveset.codec.packet.CommandLayout.MAGIC;
 import static dev.liveset.codec.packet.CommandLayout.NUMBER;
 import static dev.liveset.codec.packet.CommandLayout.TEXT_BYTES;
@@ -34,7 +35,7 @@ import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.bytes.PoolIds;
 import dev.liveset.codec.bytes.Seal;
 import dev.liveset.codec.bytes.ShortText;
-import dev.liveset.codec.region.AttributeCodec;
+import dev.liveset.codec.region.AttributeEntry;
 import dev.liveset.codec.region.PoolTableCodec;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
@@ -73,7 +74,6 @@ public final class OrderCodec implements AutoCloseable {
     private static final int DEFINE_WITH_ATTRIBUTES = 15;
 
     private static final int ATTRIBUTES = COMMAND_VM + PoolTableCodec.VM_BYTES;
-    private static final int ATTRIBUTE_BYTES = BYTES - ATTRIBUTES - Integer.BYTES;
 
     // What a DEFINE_WITH_ATTRIBUTES stands for.
     private static final int AS_DEFINE = 0;
@@ -101,6 +101,9 @@ public final class OrderCodec implements AutoCloseable {
     private final Seal seal;
     private final CheckedMemory memory = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES);
 
+    /** The length of the datagram in memory. */
+    private int length;
+
     /**
      * Creates a codec for one host.
      *
@@ -117,7 +120,7 @@ public final class OrderCodec implements AutoCloseable {
     /** Returns whether a datagram has the length and magic number of a command or an answer. A heartbeat never does. */
     public static boolean isOrder(ByteBuffer datagram) {
         int at = datagram.position();
-        return datagram.remaining() == BYTES
+        return (datagram.remaining() == BYTES || datagram.remaining() == LONG_BYTES)
                 && datagram.get(at) == 'l'
                 && datagram.get(at + 1) == 'v'
                 && datagram.get(at + 2) == 's'
@@ -131,7 +134,8 @@ public final class OrderCodec implements AutoCloseable {
      */
     @SuppressWarnings("EnumOrdinal") // The ordinals are the numbers in the datagram.
     public ByteBuffer encode(CommandPacket from) {
-        memory.zero(0, BYTES);
+        memory.zero(0, LONG_BYTES);
+        length = BYTES;
         memory.putInt(MAGIC, from.isCommand() ? COMMAND_MAGIC : ANSWER_MAGIC);
         memory.putInt(VERSION, VERSION_VALUE);
         ids.generation.putBinary(memory, GENERATION);
@@ -147,9 +151,9 @@ public final class OrderCodec implements AutoCloseable {
             memory.putInt(KIND, from.state().ordinal());
             putAnswer(from);
         }
-        seal.put(memory, 0, CRC, CONTENT, BYTES - CONTENT);
-        ByteBuffer datagram = ByteBuffer.allocate(BYTES);
-        memory.copyTo(0, BYTES, datagram);
+        seal.put(memory, 0, CRC, CONTENT, length - CONTENT);
+        ByteBuffer datagram = ByteBuffer.allocate(length);
+        memory.copyTo(0, length, datagram);
         return datagram.flip();
     }
 
@@ -163,6 +167,7 @@ public final class OrderCodec implements AutoCloseable {
         if (!isOrder(datagram)) {
             return null;
         }
+        length = datagram.remaining();
         memory.copyFrom(datagram, 0);
         boolean believed = memory.getInt(VERSION) == VERSION_VALUE
                 && ids.generation.matchesBinary(memory, GENERATION)
@@ -172,7 +177,7 @@ public final class OrderCodec implements AutoCloseable {
                 && memory.getInt(TO) == self
                 && memory.getLong(INCARNATION) > 0
                 && memory.getLong(NUMBER) > 0
-                && seal.check(memory, 0, CRC, CONTENT, BYTES - CONTENT) == Seal.Verdict.AUTHENTIC;
+                && seal.check(memory, 0, CRC, CONTENT, length - CONTENT) == Seal.Verdict.AUTHENTIC;
         if (!believed) {
             return null;
         }
@@ -276,7 +281,12 @@ public final class OrderCodec implements AutoCloseable {
         if (mode > AS_EDIT
                 || settings.contains(VmSetting.ATTRIBUTES) && !vm.attributes().isEmpty()) {
             memory.putLong(COMMAND_INCARNATION, mode);
-            ShortText.putCut(vm.attributes().text(), ATTRIBUTE_BYTES, memory, ATTRIBUTES);
+            byte[] entry = AttributeEntry.encode(vm.attributes());
+            length = ATTRIBUTES + entry.length > BYTES ? LONG_BYTES : BYTES;
+            if (ATTRIBUTES + entry.length > length) {
+                throw new IllegalArgumentException("the settings of '" + vm.name() + "' are too long for a command");
+            }
+            memory.putBytes(ATTRIBUTES, entry, 0, entry.length);
             return put(DEFINE_WITH_ATTRIBUTES, bits(settings), null);
         }
         return mode == AS_EDIT
@@ -364,7 +374,7 @@ public final class OrderCodec implements AutoCloseable {
 
     private PoolCommand getAttributes(VmRecord vm, Set<VmSetting> settings) {
         long mode = memory.getLong(COMMAND_INCARNATION);
-        Attributes attributes = AttributeCodec.get(ATTRIBUTE_BYTES, memory, ATTRIBUTES);
+        Attributes attributes = AttributeEntry.decode(memory, ATTRIBUTES, length);
         boolean isValid = attributes != null && (mode == AS_EDIT || settings.equals(VmSetting.ALL));
         return isValid ? definition(mode, vm.withAttributes(attributes), settings) : null;
     }

@@ -13,6 +13,7 @@ import dev.liveset.codec.section.HostSectionLayout;
 import dev.liveset.internal.PoolState;
 import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.statefile.sections.ConfigRecord;
+import dev.liveset.statefile.sections.HostSection;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -42,6 +43,9 @@ public final class PoolEditions {
     /** Hosts whose sections show them in their own liveset. */
     private long members;
 
+    /** Hosts whose last section is of a release that knows no labels. */
+    private long withoutLabels;
+
     private PoolEditions(PoolConfig given) {
         this.given = given;
     }
@@ -69,6 +73,9 @@ public final class PoolEditions {
                         && (word.proposal() >= 0 || isInUse(vdi, memory, codec));
                 found.words[host] = ours ? word : null;
                 found.incarnations[host] = incarnation;
+                boolean knowsLabels =
+                        HostSection.knowsLabels(incarnation, memory.getInt(section, HostSectionLayout.RELEASE));
+                found.withoutLabels |= knowsLabels ? HostSet.EMPTY : HostSet.of(host);
                 found.members |= memory.getLong(section + HostSectionLayout.CURRENT_LIVESET) & HostSet.of(host);
                 found.sequences[host] = memory.getLong(trailer + TrailerLayout.SEQUENCE);
                 found.marks[host] = memory.getInt(section, HostSectionLayout.DISK_MARK);
@@ -76,6 +83,11 @@ public final class PoolEditions {
             }
         }
         return found;
+    }
+
+    /** Returns whether a host of the pool last ran a release that can use only a compact statefile. */
+    public boolean hasHostWithoutLabels() {
+        return (withoutLabels & given.countedHosts()) != HostSet.EMPTY;
     }
 
     /**

@@ -44,6 +44,10 @@ public final class RegionStore implements AutoCloseable {
     private final VmRecordCache recordsRead = new VmRecordCache();
     private final VmRecordCache recordsWritten = new VmRecordCache();
     private Geometry geometry;
+
+    /** The most of a master region's slot that a table has needed, with some to spare; see {@link #span}. */
+    private int tableBytes;
+
     private int formattedHosts;
     private CheckedMemory memory;
     private ConfigRecord forwardingAddress;
@@ -62,6 +66,7 @@ public final class RegionStore implements AutoCloseable {
     void takeGeometryOf(RegionStore other) {
         geometry = other.geometry;
         formattedHosts = other.formattedHosts;
+        tableBytes = other.tableBytes;
     }
 
     /** Returns the size of the largest region, or 0 until the header has been read. */
@@ -71,6 +76,38 @@ public final class RegionStore implements AutoCloseable {
 
     boolean hasLargeRegions() {
         return largestBytes() > WHOLE_READ_BYTES;
+    }
+
+    /**
+     * Returns how much of each slot is read and kept in memory. Most of a large master region is room for attributes,
+     * which must cost nothing until a table uses it.
+     */
+    private int span(RegionKind kind) {
+        if (kind != RegionKind.MASTER || !hasLargeRegions()) {
+            return geometry.slotBytes(kind);
+        }
+        return Math.min(geometry.slotBytes(kind), Math.max(Math.max(recordBytes(), HEAD_BYTES), tableBytes));
+    }
+
+    /** Returns the part of a master region's slot that is meant for the VM records. */
+    private int recordBytes() {
+        return new Geometry(1, geometry.maxVms(), true).slotBytes(RegionKind.MASTER);
+    }
+
+    private IOException noRoom() {
+        return new IOException(String.format(
+                Locale.ROOT,
+                "the statefile was formatted for %d VMs and has no room for more; lower the host's maxVms, or use a statefile for more VMs",
+                geometry.maxVms()));
+    }
+
+    /** Widens the {@link #span} for a slot that uses this much. Returns whether that has outdated what is in memory. */
+    private boolean widen(RegionKind kind, long usedBytes) {
+        if (usedBytes <= span(kind) || span(kind) == geometry.slotBytes(kind)) {
+            return false;
+        }
+        tableBytes = Geometry.toPages((int) Math.min(geometry.slotBytes(kind), usedBytes + usedBytes / 4));
+        return true;
     }
 
     /** Many stores never read a whole region. */
@@ -94,10 +131,8 @@ public final class RegionStore implements AutoCloseable {
         boolean needsOneSlot = host != codec.self && geometry.regionBytes(kind) > WHOLE_READ_BYTES;
         int newest = needsOneSlot ? readNewestInOneSlot(host, kind) : readNewestAlone(host, kind);
         // A host must also check the other copy of its own regions, so that it can repair it.
-        if (newest >= 0
-                && (host != codec.self
-                        || isCompleted(host, kind, 1 - newest, (1 - newest) * geometry.slotBytes(kind)))) {
-            Object content = decode(host, kind, newest * geometry.slotBytes(kind));
+        if (newest >= 0 && (host != codec.self || isCompleted(host, kind, 1 - newest, (1 - newest) * span(kind)))) {
+            Object content = decode(host, kind, newest * span(kind));
             return content == null ? RegionContent.NO_VALID_SLOT : new RegionContent(RegionStatus.VALID, content);
         }
         if (needsOneSlot && !readPart(host, kind, 0, 0, 0, HEAD_BYTES) && !readPart(host, kind, 1, 0, 0, HEAD_BYTES)) {
@@ -106,7 +141,7 @@ public final class RegionStore implements AutoCloseable {
         int readable = readSlots(host, kind);
         int valid = validSlots(host, kind, readable);
         if (valid != 0) {
-            Object content = decode(host, kind, newestOf(kind, valid) * geometry.slotBytes(kind));
+            Object content = decode(host, kind, newestOf(kind, valid) * span(kind));
             boolean damaged = readable == BOTH_SLOTS && valid != BOTH_SLOTS;
             RegionStatus status = damaged ? RegionStatus.VALID_IN_ONE_SLOT : RegionStatus.VALID;
             return content == null ? RegionContent.NO_VALID_SLOT : new RegionContent(status, content);
@@ -124,7 +159,7 @@ public final class RegionStore implements AutoCloseable {
     private boolean isNotCreated(int host, RegionKind kind) {
         return host >= formattedHosts
                 && memory.getLong(SlotLayout.MAGIC) == 0
-                && memory.getLong(geometry.slotBytes(kind) + SlotLayout.MAGIC) == 0;
+                && memory.getLong(span(kind) + SlotLayout.MAGIC) == 0;
     }
 
     /**
@@ -148,7 +183,7 @@ public final class RegionStore implements AutoCloseable {
             StatefileFormat.putInitialSlot(codec, host, kind, memory);
             valid = 1;
         }
-        byte[] slot = new byte[geometry.slotBytes(kind)];
+        byte[] slot = new byte[span(kind)];
         memory.getBytes(newestOf(kind, valid) * slot.length, slot, 0, slot.length);
         return slot;
     }
@@ -174,8 +209,11 @@ public final class RegionStore implements AutoCloseable {
     }
 
     List<SlotWrite> tableWrites(PoolTable table, long incarnation, long sequence) throws IOException {
-        int content = PoolTableCodec.bytes(table);
+        int content = PoolTableCodec.bytes(table, recordsWritten);
         int first = prepare(RegionKind.MASTER, content);
+        if (SlotLayout.CONTENT + PoolTableCodec.bytes(0, table.vms().size()) > recordBytes()) {
+            throw noRoom();
+        }
         int length = codec.slot.putTable(memory, table, recordsWritten, codec.self, incarnation, sequence);
         written = new Written(table, incarnation, sequence, memory.getInt(SlotLayout.CRC));
         return writes(RegionKind.MASTER, first, length);
@@ -200,11 +238,9 @@ public final class RegionStore implements AutoCloseable {
                     "the statefile has no area for this pool's VM records; it may have been formatted again");
         }
         if (content > geometry.slotBytes(kind) - SlotLayout.CONTENT) {
-            throw new IOException(String.format(
-                    Locale.ROOT,
-                    "the statefile was formatted for %d VMs and has no room for more; lower the host's maxVms, or use a statefile for more VMs",
-                    geometry.maxVms()));
+            throw noRoom();
         }
+        widen(kind, SlotLayout.CONTENT + content);
         int newest = readNewestAlone(codec.self, kind);
         return (newest < 0 ? newestOwnSlot(kind) : newest) == 0 ? 1 : 0;
     }
@@ -214,14 +250,14 @@ public final class RegionStore implements AutoCloseable {
      * slot if it is valid, which makes it the newest valid one. Returns -1 if the whole region must be read instead.
      */
     private int readNewestAlone(int host, RegionKind kind) {
-        reserve(geometry.regionBytes(kind));
+        reserve(Geometry.SLOTS * span(kind));
         if (geometry.regionBytes(kind) <= WHOLE_READ_BYTES
                 || !readPart(host, kind, 0, 0, 0, HEAD_BYTES)
-                || !readPart(host, kind, 1, geometry.slotBytes(kind), 0, HEAD_BYTES)) {
+                || !readPart(host, kind, 1, span(kind), 0, HEAD_BYTES)) {
             return -1;
         }
         int newest = newestOf(kind, BOTH_SLOTS);
-        return isCompleted(host, kind, newest, newest * geometry.slotBytes(kind)) ? newest : -1;
+        return isCompleted(host, kind, newest, newest * span(kind)) ? newest : -1;
     }
 
     /**
@@ -236,7 +272,7 @@ public final class RegionStore implements AutoCloseable {
         int newest = SlotCodec.isNewer(memory, HEAD_BYTES, 0) ? 1 : 0;
         ByteBuffer head = memory.newBuffer(newest * HEAD_BYTES, HEAD_BYTES);
         if (SlotCodec.usedBytes(memory, newest * HEAD_BYTES, HEAD_BYTES, kind) > HEAD_BYTES) {
-            reserve(geometry.slotBytes(kind));
+            reserve(span(kind));
         }
         memory.copyFrom(head, 0);
         return isCompleted(host, kind, newest, 0) ? 0 : -1;
@@ -244,10 +280,13 @@ public final class RegionStore implements AutoCloseable {
 
     /** Reads what a slot uses beyond its start, which is in memory at {@code at}. Returns whether the slot is valid. */
     private boolean isCompleted(int host, RegionKind kind, int slot, int at) {
-        int slotBytes = geometry.slotBytes(kind);
+        int slotBytes = span(kind);
         int read = HEAD_BYTES;
         while (true) {
             long used = SlotCodec.usedBytes(memory, at, read, kind);
+            if (widen(kind, used)) {
+                return false;
+            }
             int wanted = Geometry.toPages((int) Math.min(slotBytes, used));
             if (wanted <= read) {
                 return codec.slot.isValid(memory, at, slotBytes, kind, host);
@@ -282,24 +321,23 @@ public final class RegionStore implements AutoCloseable {
 
     /** Reads both slots of a region, in one I/O if possible. Bit i of the result is set if slot i was readable. */
     private int readSlots(int host, RegionKind kind) {
-        reserve(geometry.regionBytes(kind));
-        long begin = geometry.regionOffset(host, kind);
-        int slotBytes = geometry.slotBytes(kind);
-        try {
-            vdi.read(begin, memory.buffer(0, geometry.regionBytes(kind)));
-            return BOTH_SLOTS;
-        } catch (IOException e) {
-            return readSlot(begin, slotBytes, 0) | readSlot(begin, slotBytes, 1);
-        }
+        int readable;
+        do {
+            reserve(Geometry.SLOTS * span(kind));
+            boolean isRead =
+                    span(kind) == geometry.slotBytes(kind) && readPart(host, kind, 0, 0, 0, geometry.regionBytes(kind));
+            readable = isRead ? BOTH_SLOTS : readSlot(host, kind, 0) | readSlot(host, kind, 1);
+        } while (widen(kind, Math.max(usedBytes(kind, 0, readable), usedBytes(kind, 1, readable))));
+        return readable;
     }
 
-    private int readSlot(long begin, int slotBytes, int slot) {
-        try {
-            vdi.read(begin + (long) slot * slotBytes, memory.buffer(slot * slotBytes, slotBytes));
-            return 1 << slot;
-        } catch (IOException e) {
-            return 0;
-        }
+    private int readSlot(int host, RegionKind kind, int slot) {
+        return readPart(host, kind, slot, slot * span(kind), 0, span(kind)) ? 1 << slot : 0;
+    }
+
+    private long usedBytes(RegionKind kind, int slot, int readable) {
+        boolean isTable = kind == RegionKind.MASTER && (readable & 1 << slot) != 0;
+        return isTable ? SlotCodec.usedBytes(memory, slot * span(kind), span(kind), kind) : 0;
     }
 
     /** Returns this host's newest valid slot among the readable ones in memory, or -1. */
@@ -309,7 +347,7 @@ public final class RegionStore implements AutoCloseable {
 
     /** Returns which of the readable slots in memory are valid, with bit i set for slot i. */
     private int validSlots(int host, RegionKind kind, int readable) {
-        int slotBytes = geometry.slotBytes(kind);
+        int slotBytes = span(kind);
         int valid = 0;
         for (int slot = 0; slot < Geometry.SLOTS; slot++) {
             boolean isValid =
@@ -321,7 +359,7 @@ public final class RegionStore implements AutoCloseable {
 
     private int newestOf(RegionKind kind, int valid) {
         if (valid == BOTH_SLOTS) {
-            return SlotCodec.isNewer(memory, geometry.slotBytes(kind), 0) ? 1 : 0;
+            return SlotCodec.isNewer(memory, span(kind), 0) ? 1 : 0;
         }
         return valid - 1;
     }
@@ -343,7 +381,7 @@ public final class RegionStore implements AutoCloseable {
                 yield manifest == null
                         ? null
                         : CallErrorCodec.decode(
-                                manifest, memory, words, Math.min(memory.sizeBytes(), slot + geometry.slotBytes(kind)));
+                                manifest, memory, words, Math.min(memory.sizeBytes(), slot + span(kind)));
             }
             case MASTER -> isWritten(host, slot) ? written.table() : PoolTableCodec.decode(recordsRead, memory, slot);
             case LAST_WORDS -> LastWordsCodec.decode(host, memory, slot);
@@ -389,12 +427,12 @@ public final class RegionStore implements AutoCloseable {
     }
 
     private void resealSlot(RegionKind kind, int slot) throws IOException {
-        int slotBytes = geometry.slotBytes(kind);
+        int slotBytes = span(kind);
         int at = slot * slotBytes;
         if (codec.slot.isValid(memory, at, slotBytes, kind, codec.self)) {
             int length = codec.slot.reseal(memory, at);
             if (length > 0) {
-                vdi.write(geometry.regionOffset(codec.self, kind) + at, memory.buffer(at, length));
+                vdi.write(geometry.slotOffset(codec.self, kind, slot), memory.buffer(at, length));
             }
         }
     }
@@ -433,7 +471,7 @@ public final class RegionStore implements AutoCloseable {
         if (!findGeometry()) {
             throw new IOException("the extension area cannot be found");
         }
-        Geometry larger = new Geometry(next.hostCount(), geometry.maxVms());
+        Geometry larger = geometry.withHosts(next.hostCount());
         if (larger.statefileBytes() > vdi.sizeBytes()) {
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
@@ -466,6 +504,21 @@ public final class RegionStore implements AutoCloseable {
     /** Returns the number of VMs that the regions have room for, or 0 if there is no area of this generation. */
     public int maxVms() throws IOException {
         return codec.ids.strict && findGeometry() ? geometry.maxVms() : 0;
+    }
+
+    /** Returns the area's geometry, or null until the header has been read. */
+    Geometry knownGeometry() {
+        return geometry;
+    }
+
+    /** Reads the geometry of a disk. Throws if it is not a statefile of this pool. */
+    static Geometry geometryOf(StatefileVdi disk, PoolCodec codec) throws IOException {
+        try (RegionStore regions = new RegionStore(codec, disk)) {
+            if (regions.maxVms() == 0) {
+                throw new IOException("the disk holds no statefile of this pool, or this host has another key");
+            }
+            return regions.geometry;
+        }
     }
 
     @Override

@@ -20,14 +20,14 @@ final class SlotOwners {
     /**
      * Makes the slots look as if they had just been formatted for the hosts that have them in the next configuration.
      */
-    static void erase(StatefileVdi vdi, PoolCodec next, int maxVms, long slots) throws IOException {
+    static void erase(StatefileVdi vdi, PoolCodec next, Geometry geometry, long slots) throws IOException {
         for (long rest = slots; rest != 0; rest &= rest - 1) {
             int slot = HostSet.lowest(rest);
             try (CheckedMemory section = CheckedMemory.allocate(GlobalSectionLayout.SECTION_BYTES)) {
                 HostSectionCodec.encodeFrame(section, 0);
                 vdi.write(HostSectionLayout.offset(slot), section.buffer(0, section.sizeBytes()));
             }
-            StatefileFormat.addRegions(vdi, next, new Geometry(slot + 1, maxVms), slot);
+            StatefileFormat.addRegions(vdi, next, geometry.withHosts(slot + 1), slot);
         }
     }
 

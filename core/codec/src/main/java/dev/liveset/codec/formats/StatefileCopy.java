@@ -96,6 +96,7 @@ public final class StatefileCopy {
     private final long[] listed = new long[HostSet.MAX_HOSTS];
 
     private int maxVms;
+    private boolean isCompact = true;
     private long cycles;
 
     /** Null unless a read has yet to be collected. */
@@ -136,6 +137,7 @@ public final class StatefileCopy {
             listed[member] = snapshot.status[member].usable() ? snapshot.section[member].excludedHosts : listed[member];
         }
         maxVms = Math.max(maxVms, regions.knownMaxVms());
+        isCompact &= regions.knownGeometry() == null || regions.knownGeometry().isCompact();
         boolean retries = ++cycles % RETRY_CYCLES == 0;
         collect();
         boolean mayRead = !readOwnRegions(regions, retries) && fetch == null;
@@ -264,6 +266,11 @@ public final class StatefileCopy {
         return keptOut;
     }
 
+    /** Returns whether the lost disk was {@linkplain Geometry#isCompact compact}, or was never read. */
+    public boolean isCompact() {
+        return isCompact;
+    }
+
     /** Returns the number of VMs that the lost disk had room for. */
     public int maxVms() {
         return maxVms;
@@ -273,11 +280,11 @@ public final class StatefileCopy {
      * Takes a snapshot of the data to write to a new disk. Call this after this host has stopped using the old disk.
      *
      * @param hostSet this host, plus the hosts outside the liveset if this host must also write their data
-     * @param room the number of VMs that the new disk was formatted for
+     * @param room what the new disk was formatted for
      * @param word the configuration record for this host's section on the new disk
      */
-    public Transfer transfer(long hostSet, int room, ConfigRecord word) {
-        Geometry geometry = new Geometry(hosts.length, room);
+    public Transfer transfer(long hostSet, StatefileRoom room, ConfigRecord word) {
+        Geometry geometry = room.geometry(hosts.length);
         List<Piece> pieces = new ArrayList<>();
         for (long rest = hostSet; rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);

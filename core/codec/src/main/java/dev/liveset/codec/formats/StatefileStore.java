@@ -212,7 +212,7 @@ public final class StatefileStore implements AutoCloseable {
             throw new IOException("the extension area cannot be found");
         }
         try (PoolCodec theirs = codec.forNext(next)) {
-            SlotOwners.erase(vdi, theirs, regions.maxVms(), slots);
+            SlotOwners.erase(vdi, theirs, regions.knownGeometry(), slots);
         }
     }
 
@@ -270,7 +270,9 @@ public final class StatefileStore implements AutoCloseable {
             }
         }
         decode(into, globalReadable, readable, leavesAges);
-        into.maxVms = into.maxVms == 0 ? roomForVms() : into.maxVms;
+        if (into.maxVms == 0) {
+            readRoom(into);
+        }
         if (looksForStrangers && codec.ids.strict) {
             lookForStrangers(into, readable);
             // No checksum covers a signature. If this host's key fits the other shared header, the key is not to blame.
@@ -317,12 +319,15 @@ public final class StatefileStore implements AutoCloseable {
         }
     }
 
-    private int roomForVms() {
+    private void readRoom(StatefileSnapshot into) {
         try {
-            int room = regions.maxVms();
-            return vdi instanceof MirroredVdi both ? both.maxVms() : room;
+            if (regions.maxVms() != 0) {
+                Geometry room = vdi instanceof MirroredVdi both ? both.smaller() : regions.knownGeometry();
+                into.maxVms = room.maxVms();
+                into.isCompact = room.isCompact();
+            }
         } catch (IOException e) {
-            return 0; // The next read tries again.
+            // The next read tries again.
         }
     }
 

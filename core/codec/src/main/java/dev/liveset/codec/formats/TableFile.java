@@ -24,7 +24,7 @@ public final class TableFile {
 
     /** Like {@link #encode}, but encodes only the VMs that have changed since the last call. */
     public byte[] encodeNext(PoolCodec codec, long incarnation, PoolTable table) {
-        int content = PoolTableCodec.bytes(table);
+        int content = PoolTableCodec.bytes(table, cache);
         byte[] bytes = new byte[Geometry.toPages(SlotLayout.CONTENT + content)];
         CheckedMemory memory = codec.scratch(bytes.length);
         codec.slot.putTable(memory, table, cache, codec.self, incarnation, 0);

@@ -28,7 +28,10 @@ import java.util.Optional;
  */
 public final class AreaHeaderCodec {
     private static final int MAGIC_VALUE = 'l' | 'v' << 8 | 's' << 16 | 'x' << 24;
-    private static final int VERSION_VALUE = 1;
+    /** The version of a {@linkplain Geometry#isCompact compact} area. */
+    private static final int COMPACT_VERSION = 1;
+
+    private static final int VERSION_VALUE = 2;
 
     private static final int MAGIC = 0;
     private static final int VERSION = 4;
@@ -49,7 +52,7 @@ public final class AreaHeaderCodec {
     public void encode(Geometry geometry, CheckedMemory memory, int at) {
         memory.zero(at, CheckedMemory.PAGE_BYTES);
         memory.putInt(at + MAGIC, MAGIC_VALUE);
-        memory.putInt(at + VERSION, VERSION_VALUE);
+        memory.putInt(at + VERSION, geometry.isCompact() ? COMPACT_VERSION : VERSION_VALUE);
         ids.generation.putBinary(memory, at + GENERATION);
         memory.putInt(at + HOSTS, geometry.hosts());
         memory.putInt(at + MAX_VMS, geometry.maxVms());
@@ -74,9 +77,8 @@ public final class AreaHeaderCodec {
      */
     public Optional<Geometry> decode(CheckedMemory memory, int at) {
         return stated(memory, at)
-                .map(found -> ids.hasGrown && found.hosts() < ids.hostCount()
-                        ? new Geometry(ids.hostCount(), found.maxVms())
-                        : found)
+                .map(found ->
+                        ids.hasGrown && found.hosts() < ids.hostCount() ? found.withHosts(ids.hostCount()) : found)
                 .filter(found -> found.hosts() >= ids.hostCount()
                         && ids.generation.matchesBinary(memory, at + GENERATION)
                         && sealed(memory, at) == Seal.Verdict.AUTHENTIC);
@@ -87,13 +89,19 @@ public final class AreaHeaderCodec {
         int hosts = memory.getInt(at + HOSTS);
         int maxVms = memory.getInt(at + MAX_VMS);
         boolean sane = memory.getInt(at + MAGIC) == MAGIC_VALUE
-                && memory.getInt(at + VERSION) == VERSION_VALUE
+                && hasKnownVersion(memory, at)
                 && sealed(memory, at) != Seal.Verdict.CORRUPT
                 && hosts >= 1
                 && hosts <= HostSet.MAX_HOSTS
                 && maxVms >= 1
                 && maxVms <= Geometry.MAX_VMS;
-        return sane ? Optional.of(new Geometry(hosts, maxVms)) : Optional.empty();
+        boolean isCompact = memory.getInt(at + VERSION) == COMPACT_VERSION;
+        return sane ? Optional.of(new Geometry(hosts, maxVms, isCompact)) : Optional.empty();
+    }
+
+    private static boolean hasKnownVersion(CheckedMemory memory, int at) {
+        int version = memory.getInt(at + VERSION);
+        return version == COMPACT_VERSION || version == VERSION_VALUE;
     }
 
     private Seal.Verdict sealed(CheckedMemory memory, int at) {
@@ -111,7 +119,7 @@ public final class AreaHeaderCodec {
         if (sealed(memory, at) == Seal.Verdict.CORRUPT) {
             return "wrong CRC: damaged";
         }
-        if (memory.getInt(at + VERSION) != VERSION_VALUE) {
+        if (!hasKnownVersion(memory, at)) {
             return "unknown version " + memory.getInt(at + VERSION);
         }
         if (!ids.generation.matchesBinary(memory, at + GENERATION)) {

@@ -7,6 +7,7 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
+import dev.liveset.failover.search.LabelMap;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -143,6 +144,9 @@ public final class ViewText {
                 .flag("always-apart", vm.isAlwaysApart())
                 .flag("stays-down", vm.staysDown())
                 .unless("", "attributes", record.attributes().text())
+                .all("label", pairs(record.attributes().labels()))
+                .all("requires", pairs(record.attributes().requires()))
+                .all("resource", pairs(record.attributes().resources()))
                 .with("not-covered", vm.whyNotCovered().orElse(null))
                 .build();
     }
@@ -163,15 +167,32 @@ public final class ViewText {
                 null,
                 line.flag("stays-down"),
                 VmRecord.Hold.NONE,
-                line.optional("attributes").map(ViewText::attributes).orElse(Attributes.NONE));
+                attributes(line));
         VmView.State state = line.constant("state", VmView.State.class, VmView.State.UNKNOWN);
         return new SeenVm(view, index, record, state, line.integer("host", NOWHERE), line.integer("assigned", NOWHERE));
     }
 
     /** Leaves out a value that only a later release allows. */
-    private static Attributes attributes(String text) {
-        return new Attributes(
-                Stream.of(text.split(" ", -1)).filter(ViewText::isValid).collect(Collectors.joining(" ")));
+    private static Attributes attributes(Line line) {
+        String text = line.text("attributes");
+        Attributes read = new Attributes(
+                text.isEmpty()
+                        ? ""
+                        : Stream.of(text.split(" ", -1))
+                                .filter(ViewText::isValid)
+                                .collect(Collectors.joining(" ")),
+                stored(line.all("label")),
+                stored(line.all("requires")),
+                stored(line.all("resource")));
+        return read.isEmpty() ? Attributes.NONE : read;
+    }
+
+    private static List<String> pairs(String stored) {
+        return stored.isEmpty() ? List.of() : List.of(stored.split(LabelMap.SEPARATOR, -1));
+    }
+
+    private static String stored(List<String> pairs) {
+        return String.join(LabelMap.SEPARATOR, pairs);
     }
 
     private static boolean isValid(String pair) {

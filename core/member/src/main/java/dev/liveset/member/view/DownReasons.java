@@ -1,10 +1,12 @@
 package dev.liveset.member.view;
 
+import dev.liveset.HostSet;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Room;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem.Code;
@@ -575,6 +577,18 @@ final class DownReasons {
     }
 
     private Reason noPlace(SeenVm vm, LeftOver left) {
+        Room.Lack lack = Room.Lack.of(left);
+        if ((vm.record().attributes().matchingHosts() & picture.pool().countedHosts()) == HostSet.EMPTY) {
+            return new Reason(
+                    Code.VM_NO_ALLOWED_HOST,
+                    PlacementRules.noHostMatches(vm.record()),
+                    "Give a host these labels, or change what the VM requires.");
+        } else if (left.reason() == LeftOver.Reason.NO_ROOM && !lack.isMemory()) {
+            return new Reason(
+                    Code.VM_NO_ROOM,
+                    "no host has room for it; the best candidate lacks " + lack.words(),
+                    "Stop other VMs that use " + lack.resource() + ", or declare more of that on a host.");
+        }
         return switch (left.reason()) {
             case STRANDED ->
                 new Reason(

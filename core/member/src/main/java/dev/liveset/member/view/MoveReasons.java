@@ -4,6 +4,7 @@ import dev.liveset.HostSet;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.targets.Occupancy;
+import dev.liveset.failover.targets.Room;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.member.VmView;
@@ -326,11 +327,11 @@ public final class MoveReasons {
         } else if (room.get().canMove(vm.index(), home)) {
             return underWay("it waits for its turn");
         }
-        long missing = vm.memoryMib() - pool.freeMib(home);
+        Optional<Room.Lack> lack = new Room(pool).lack(pool.vm(vm.index()), home);
         return new Cause(
                 Outlook.CROWDED_OUT,
-                missing > 0
-                        ? name + " lacks " + missing + " MiB for it"
+                lack.isPresent()
+                        ? name + " lacks " + lack.get().words() + " for it"
                         : "a VM of its anti-affinity group is in the way",
                 "Move other VMs off " + name + ".");
     }

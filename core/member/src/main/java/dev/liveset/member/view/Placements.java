@@ -138,7 +138,8 @@ public final class Placements {
         List<String> closed = hostNames(host -> picture.isIn(host) && picture.refusesVms(host));
         return (out.isEmpty() ? "Add a host" : "Bring " + Words.few(out) + " back")
                 + (closed.isEmpty() ? "" : ", let " + Words.few(closed) + " take VMs again")
-                + ", free some memory" + where;
+                + ", free some memory"
+                + (pool.resources().isEmpty() ? "" : " or " + String.join(" or ", pool.resources())) + where;
     }
 
     private List<String> hostNames(Predicate<Integer> condition) {
@@ -282,9 +283,12 @@ public final class Placements {
 
     /** The planner takes every host that could not start the VM for one that is not allowed. */
     private static String whyUnfit(VmRecord vm, int host) {
-        return HostSet.contains(vm.allowedHosts(), host)
+        if (!HostSet.contains(vm.allowedHosts(), host)) {
+            return "which is not one of its allowed hosts";
+        }
+        return HostSet.contains(vm.eligibleHosts(), host)
                 ? "which could not start it again"
-                : "which is not one of its allowed hosts";
+                : "which lacks a label that it requires";
     }
 
     private String names(List<Integer> vms) {

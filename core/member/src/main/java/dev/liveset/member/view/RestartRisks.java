@@ -88,7 +88,7 @@ public final class RestartRisks {
     /** No room would help a VM that is unprotected, or that its own rules keep off every other host. */
     private static boolean isMeantToFailOver(PoolPicture picture, VmRecord vm, int host) {
         long others = HostSet.without(picture.pool().countedHosts(), host);
-        long allowed = vm.allowedHosts() & others;
+        long allowed = vm.eligibleHosts() & others;
         if (vm.group() != 0 && vm.hardGroup()) {
             for (PoolPicture.Vm other : picture.vms()) {
                 if (other.record().group() == vm.group() && other.host() >= 0) {

@@ -139,12 +139,22 @@ public final class SeenVm extends VmView {
 
     @Override
     public List<HostView> allowedHosts() {
-        return hosts(record.allowedHosts());
+        return hosts(record.eligibleHosts());
+    }
+
+    @Override
+    public Map<String, String> labels() {
+        return record.labels();
+    }
+
+    @Override
+    public Map<String, Long> resources() {
+        return record.resources();
     }
 
     @Override
     public List<HostView> unfitHosts() {
-        return hosts(record.allowedHosts() & record.attributes().hosts(Attribute.CANNOT_START_ON));
+        return hosts(record.eligibleHosts() & record.attributes().hosts(Attribute.CANNOT_START_ON));
     }
 
     private List<HostView> hosts(long set) {

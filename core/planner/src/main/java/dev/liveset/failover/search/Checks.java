@@ -25,8 +25,11 @@ public final class Checks {
 
     public static Map<String, Long> resources(Map<String, Long> resources, String owner) {
         resources.forEach((name, value) -> {
-            name(name, "resource of " + owner);
-            amount(value, name + " of " + owner);
+            // Every copy of a VM comes through here, so the messages are built only if they are needed.
+            if (name == null || name.isBlank() || value < 0 || value > MAX_AMOUNT) {
+                name(name, "resource of " + owner);
+                amount(value, name + " of " + owner);
+            }
         });
         return Map.copyOf(resources);
     }

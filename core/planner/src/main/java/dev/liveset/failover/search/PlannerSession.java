@@ -120,6 +120,17 @@ public final class PlannerSession {
         return admission;
     }
 
+    /** Continues with another pool, and reuses nothing. */
+    public void restartWith(PlannerPool other) {
+        pool = other;
+        promise = null;
+        holds = null;
+        racks = null;
+        model = null;
+        isModelled = false;
+        asked = null;
+    }
+
     /** Applies {@code change}, even if {@link #admit} refused it. */
     public void apply(PoolChange change) {
         PlannerPool after = change.applyTo(pool);

@@ -11,15 +11,14 @@ import java.util.Set;
 public final class Occupancy {
     private final PlannerPool pool;
     private final int[] hosts;
-    private final long[] freeMib;
+    private final Room room;
     private final List<Set<Integer>> vms = new ArrayList<>();
 
     public Occupancy(PlannerPool pool) {
         this.pool = pool;
         hosts = new int[pool.vmCount()];
-        freeMib = new long[pool.hostCount()];
-        for (int host = 0; host < freeMib.length; host++) {
-            freeMib[host] = pool.freeMib(host);
+        room = new Room(pool);
+        for (int host = 0; host < pool.hostCount(); host++) {
             vms.add(new LinkedHashSet<>());
         }
         for (int vm = 0; vm < hosts.length; vm++) {
@@ -44,7 +43,7 @@ public final class Occupancy {
 
     /** Whether the host has room for the VM, and has no VM that it must stay apart from. */
     public boolean fits(int vm, int to) {
-        return freeMib[to] >= pool.vm(vm).memoryMib() && !meetsItsGroup(vm, to);
+        return room.fits(pool.vm(vm), to) && !meetsItsGroup(vm, to);
     }
 
     private boolean meetsItsGroup(int vm, int to) {
@@ -52,7 +51,7 @@ public final class Occupancy {
         String rack = group != PlannerVm.NO_GROUP && pool.groups().get(group).racks()
                 ? pool.host(to).rack()
                 : "";
-        for (int host = 0; group != PlannerVm.NO_GROUP && host < freeMib.length; host++) {
+        for (int host = 0; group != PlannerVm.NO_GROUP && host < pool.hostCount(); host++) {
             boolean isNear = host == to
                     || !rack.isEmpty()
                             && pool.host(host).alive()
@@ -74,12 +73,12 @@ public final class Occupancy {
 
     /** Takes the room for a move that begins. */
     public void reserve(int vm, int to) {
-        freeMib[to] -= pool.vm(vm).memoryMib();
+        room.take(pool.vm(vm), to);
         vms.get(to).add(vm);
     }
 
     Homecoming.Move move(int vm, int to) {
-        freeMib[hosts[vm]] += pool.vm(vm).memoryMib();
+        room.release(pool.vm(vm), hosts[vm]);
         vms.get(hosts[vm]).remove(vm);
         reserve(vm, to);
         hosts[vm] = to;

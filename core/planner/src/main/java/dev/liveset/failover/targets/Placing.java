@@ -87,7 +87,7 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         vms.forEach(vm -> larger.add(vm.with(Protection.UNPROTECTED)));
         List<VmPreference> all = new ArrayList<>(preferences);
         all.addAll(theirPreferences);
-        return new Placing(larger.build(), all, target);
+        return new Placing(larger.withUsedResources().build(), all, target);
     }
 
     /** Returns a copy for a variant of the pool that has the same VMs. */

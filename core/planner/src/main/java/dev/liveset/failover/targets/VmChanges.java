@@ -85,9 +85,7 @@ public record VmChanges(
         boolean starts = change.vm.host() == PlannerVm.NO_HOST
                 && !change.isRetry
                 && pending.stream().noneMatch(waiting -> waiting.index == change.index);
-        return starts
-                || change.vm.memoryMib() > now.memoryMib()
-                || isProtected && now.protection() != Protection.PROTECTED;
+        return starts || !Room.isWithin(change.vm, now) || isProtected && now.protection() != Protection.PROTECTED;
     }
 
     private List<Change> homeless(int count, PlannerPool pool) {
@@ -102,14 +100,12 @@ public record VmChanges(
     /** A VM that none of the present hosts may take only waits for another one. */
     private static boolean lacksMemory(PlannerVm vm, PlannerPool pool) {
         BitSet allowed = vm.allowedHosts();
-        return IntStream.range(0, pool.hostCount())
-                        .filter(host ->
-                                pool.host(host).alive() && pool.host(host).enabled())
-                        .filter(host -> allowed == null || allowed.get(host))
-                        .mapToLong(pool::freeMib)
-                        .max()
-                        .orElse(Long.MAX_VALUE)
-                < vm.memoryMib();
+        int[] hosts = IntStream.range(0, pool.hostCount())
+                .filter(host -> pool.host(host).alive() && pool.host(host).enabled())
+                .filter(host -> allowed == null || allowed.get(host))
+                .toArray();
+        Room room = new Room(pool);
+        return hosts.length > 0 && IntStream.of(hosts).noneMatch(host -> room.fits(vm, host));
     }
 
     /** Explains what the VM lacks beside those that have a host. */
@@ -142,13 +138,13 @@ public record VmChanges(
             if (vm.host() == PlannerVm.NO_HOST) {
                 starts.put(change.index, change);
             } else {
-                boolean moves = change.wantedHost >= 0 && now.freeMib(change.wantedHost) >= vm.memoryMib();
+                boolean moves = change.wantedHost >= 0 && new Room(now).fits(vm, change.wantedHost);
                 after.set(change.index, moves ? vm.on(change.wantedHost) : vm);
             }
         }
         start(starts, true, after, planner);
         start(starts, false, after, planner);
-        return after.build();
+        return after.withUsedResources().build();
     }
 
     private static PlannerVm arrived(PlannerVm vm) {
@@ -171,6 +167,7 @@ public record VmChanges(
             PlannerVm waiting = start.vm.with(Protection.PROTECTED);
             pool.set(start.index, onlyAsWanted ? waiting.allowedOn(1L << start.wantedHost) : waiting);
         }
+        pool.withUsedResources();
         FailoverPlan plan = onlyAsWanted
                 ? planner.plan(pool.build(), new BitSet())
                 : placing.startsIn(pool.build(), unprotected, planner);

@@ -101,6 +101,7 @@ final class StatefileIntake {
         view.reads++;
         view.hasHangingWrite = snapshot.hasHangingWrite;
         view.diskVms = snapshot.maxVms;
+        view.hasCompactDisk = snapshot.isCompact;
         view.onOtherMachine |= isOtherMachine(snapshot);
         globalStatus = snapshot.globalStatus;
         corrupted = !globalStatus.usable();
@@ -203,6 +204,8 @@ final class StatefileIntake {
 
     private void takeSection(long lookNanos, long nowNanos, StatefileSnapshot snapshot, int host) {
         HostSection section = snapshot.section[host];
+        boolean knowsLabels = HostSection.knowsLabels(section.incarnation, section.release);
+        view.knowsLabels = knowsLabels ? HostSet.with(view.knowsLabels, host) : HostSet.without(view.knowsLabels, host);
         if (quorum.onSection(lookNanos, nowNanos, host, section)) {
             proof.onSection(nowNanos, host, section);
             fates.onSection(nowNanos, host, section);

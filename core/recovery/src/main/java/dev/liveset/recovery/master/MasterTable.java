@@ -66,6 +66,8 @@ public final class MasterTable {
     private final List<Attributes> hostAttributes =
             new ArrayList<>(Collections.nCopies(HostSet.MAX_HOSTS, Attributes.NONE));
 
+    private final MatchingHosts matchingHosts = new MatchingHosts(hostAttributes);
+
     /** What {@link #hostAttributes} say about uplinks, or null if they have changed since. */
     private Uplinks uplinks;
 
@@ -125,6 +127,7 @@ public final class MasterTable {
             hostAttributes.set(host, newest.hostAttributes(host));
         }
         uplinks = null;
+        matchingHosts.forget();
         hostFailuresToTolerate = newest.hostFailuresToTolerate();
         epoch = newEpoch;
         sequence = newest.sequence() + OwnTable.TENURE_LEAP;
@@ -165,7 +168,13 @@ public final class MasterTable {
         return place == null ? null : vms.get(place);
     }
 
-    void put(VmRecord record) {
+    /** Returns the record as {@link #put} would store it: with the hosts that have the labels which it requires. */
+    VmRecord matched(VmRecord record) {
+        return matchingHosts.into(record);
+    }
+
+    void put(VmRecord given) {
+        VmRecord record = matched(given);
         if (MoveStage.of(record) == MoveStage.NONE) {
             notes(VmNote.FROM).remove(record.vm());
         }
@@ -189,7 +198,7 @@ public final class MasterTable {
                 && Objects.equals(one.move(), other.move())
                 && one.hold() == other.hold()
                 && one.desiredRunning() == other.desiredRunning()
-                && one.allowedHosts() == other.allowedHosts()
+                && one.eligibleHosts() == other.eligibleHosts()
                 && one.group() == other.group()
                 && one.hardGroup() == other.hardGroup();
     }
@@ -240,7 +249,7 @@ public final class MasterTable {
     boolean hasRoomForNote(VmRecord record, RecoveryView view) {
         long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
         return free >= (notes(VmNote.TO).size() + notes(VmNote.FORCED).size() + 1L) * MAX_MOVE_NOTE_BYTES
-                && AttributeSpace.bytes(record.attributes()) + MAX_MOVE_NOTE_BYTES < Attributes.MAX_BYTES;
+                && AttributeSpace.textBytes(record.attributes()) + MAX_MOVE_NOTE_BYTES < Attributes.MAX_BYTES;
     }
 
     boolean hasQueuedMove(VmRecord record) {
@@ -387,9 +396,23 @@ public final class MasterTable {
     }
 
     void setHostAttributes(int host, Attributes all) {
-        boolean differs = !all.equals(hostAttributes.set(host, all));
+        Attributes before = hostAttributes.set(host, all);
+        boolean differs = !all.equals(before);
         uplinks = differs ? null : uplinks;
         changeIf(differs);
+        if (!all.labels().equals(before.labels())) {
+            matchAgain();
+        }
+    }
+
+    private void matchAgain() {
+        matchingHosts.forget();
+        for (int place = 0; place < vms.size(); place++) {
+            if (matched(at(place)).attributes().matchingHosts()
+                    != at(place).attributes().matchingHosts()) {
+                put(at(place));
+            }
+        }
     }
 
     Uplinks uplinks() {

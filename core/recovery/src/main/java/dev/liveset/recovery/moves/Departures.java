@@ -68,20 +68,22 @@ public final class Departures {
         List<Integer> parts = new ArrayList<>(List.of(target));
         for (int index = 0; index < of.hostCount(); index++) {
             PlannerHost host = of.host(index);
-            parts.add(Objects.hash(host.alive() && host.enabled(), host.memoryMib()));
+            parts.add(Objects.hash(host.alive() && host.enabled(), host.memoryMib())
+                    + host.resources().hashCode());
         }
         of.groups().forEach(group -> parts.add(Objects.hash(group.hard(), group.racks())));
         for (int index = 0; index < of.vmCount(); index++) {
             PlannerVm vm = of.vm(index);
             VmPreference preference = preferences.get(index);
             parts.add(Objects.hash(
-                    vm.host(),
-                    vm.memoryMib(),
-                    vm.protection().ordinal(),
-                    vm.allowedHosts(),
-                    vm.group(),
-                    preference.hosts(),
-                    preference.together()));
+                            vm.host(),
+                            vm.memoryMib(),
+                            vm.protection().ordinal(),
+                            vm.allowedHosts(),
+                            vm.group(),
+                            preference.hosts(),
+                            preference.together())
+                    + vm.resources().hashCode());
         }
         long mixed = 0;
         for (int part : parts) {

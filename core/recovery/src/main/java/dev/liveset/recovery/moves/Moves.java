@@ -58,7 +58,7 @@ public final class Moves {
     /** Whether the VM's rules no longer let it stay on that host. */
     public static boolean belongsElsewhere(VmRecord vm, int home) {
         Attributes settings = vm.attributes();
-        return !HostSet.contains(vm.allowedHosts(), home)
+        return !HostSet.contains(vm.eligibleHosts(), home)
                 || settings.isSet(Attribute.FAILBACK)
                         && settings.isSet(Attribute.PREFER)
                         && !HostSet.contains(settings.hosts(Attribute.PREFER), home);

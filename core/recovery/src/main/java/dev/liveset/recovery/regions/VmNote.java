@@ -56,7 +56,7 @@ public enum VmNote {
     /** Returns the record unchanged if its attributes leave no room for the note. */
     public VmRecord addTo(VmRecord record, String text) {
         boolean fits =
-                AttributeSpace.bytes(record.attributes()) + prefix.length() + text.length() < Attributes.MAX_BYTES;
+                AttributeSpace.textBytes(record.attributes()) + prefix.length() + text.length() < Attributes.MAX_BYTES;
         return fits ? record.withAttributes(record.attributes().merge(new Attributes(prefix + text))) : record;
     }
 

@@ -8,10 +8,12 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
+import dev.liveset.failover.targets.Room;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.settings.LabelList;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -40,14 +42,20 @@ public final class PlacementRules {
 
     /** Returns the hosts on which the VM is allowed and would start from its latest disks. */
     public static long safeHosts(VmRecord vm) {
-        return vm.allowedHosts() & (vm.unmirroredHost() < 0 ? -1L : HostSet.of(vm.unmirroredHost()));
+        return vm.eligibleHosts() & (vm.unmirroredHost() < 0 ? -1L : HostSet.of(vm.unmirroredHost()));
+    }
+
+    /** Returns the clause for a VM whose requirements no host meets. */
+    public static String noHostMatches(VmRecord vm) {
+        return "no host has the labels that it requires, "
+                + LabelList.format(vm.attributes().requires());
     }
 
     /** Returns the positions of the VMs that a live host could not start, although they are allowed on it. */
     public static BitSet unfit(List<VmRecord> vms, long liveset) {
         BitSet unfit = new BitSet();
         for (int place = 0; place < vms.size(); place++) {
-            unfit.set(place, (liveset & vms.get(place).allowedHosts() & ~fitHosts(vms.get(place))) != 0);
+            unfit.set(place, (liveset & vms.get(place).eligibleHosts() & ~fitHosts(vms.get(place))) != 0);
         }
         return unfit;
     }
@@ -77,7 +85,15 @@ public final class PlacementRules {
 
     public static PlannerHost host(String name, Manifest manifest, Attributes attributes) {
         long memory = manifest == null ? 0 : Math.max(0, Math.min(MAX_MIB, manifest.memoryMib()));
-        return PlannerHost.of(name, memory).inRack(attributes.get(Attribute.RACK));
+        return new PlannerHost(
+                name,
+                memory,
+                0,
+                true,
+                true,
+                LabelList.amounts(attributes.resources()),
+                attributes.get(Attribute.RACK),
+                LabelList.pairs(attributes.labels()));
     }
 
     /** Returns a copy of the VM that is not allowed on these hosts. */
@@ -96,7 +112,7 @@ public final class PlacementRules {
     public static boolean hasRoom(PlannerPool pool, int host, PlannerVm vm) {
         return vm.host() != host
                 && (vm.allowedHosts() == null || vm.allowedHosts().get(host))
-                && pool.freeMib(host) >= vm.memoryMib();
+                && new Room(pool).fits(vm, host);
     }
 
     /** Adds the VMs' anti-affinity groups to the pool, and returns their indexes by number. */
@@ -137,7 +153,8 @@ public final class PlacementRules {
                 Duration.ofMillis(Math.max(0, record.startDelayMillis())),
                 HostSet.isSubset(hosts, allowed) ? null : BitSet.valueOf(new long[] {allowed}),
                 groups.getOrDefault(record.group(), PlannerVm.NO_GROUP),
-                Map.of());
+                record.resources(),
+                record.labels());
     }
 
     /** Returns the numbers of the anti-affinity groups in which some VM asks to be kept apart by rack. */

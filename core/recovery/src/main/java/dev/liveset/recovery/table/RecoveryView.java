@@ -132,6 +132,12 @@ public final class RecoveryView {
     /** The number of VMs that the statefile has room for, or 0 if that is not known yet. */
     public int diskVms;
 
+    /** Whether attributes must share the room of the VM records, as on a statefile that release 0.8.0 has formatted. */
+    public boolean hasCompactDisk;
+
+    /** The hosts that can read a table with labels: they last ran release 0.9.0 or later, or have never run. */
+    public long knowsLabels;
+
     /** Returns the pool's hosts as a {@link HostSet}, without the vacant slots of removed hosts. */
     public long countedHosts() {
         return HostSet.firstHosts(hostCount) & ~vacant;

@@ -32,20 +32,20 @@ class StoredFailuresTest {
     }
 
     @Test
-    void shouldStoreOnlyAsManyRecordsAsFitInAFullTable() {
+    void shouldStoreTheRecordOfEveryVmInAFullTable() {
         RecoveryFixture fixture = RecoveryFixture.online(0, 2, 15, new SearchingPlanner());
         fixture.view.lockHolder = 0;
         fixture.settle();
         fixture.promise(1, List.of(), List.of());
         done(fixture, new PoolCommand.EnableHa(true));
-        for (int i = 1; i <= 15; i++) {
+        for (int i = 1; i <= 11; i++) {
             VmId vm = new VmId(0, i);
             MasterFixture.run(fixture, MasterFixture.vm(vm, 1, VmRecord.Protection.RESTART), 1);
             MasterFixture.answers(fixture, vm, Answer.Kind.FAILED);
             assertEquals(0, record(fixture, vm).assignment().host());
         }
         assertEquals(
-                2,
+                11,
                 fixture.ownTable.vms().stream()
                         .filter(vm -> !vm.attributes().isEmpty())
                         .count());

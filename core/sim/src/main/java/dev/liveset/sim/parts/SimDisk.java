@@ -2,7 +2,6 @@ package dev.liveset.sim.parts;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +13,7 @@ public final class SimDisk {
     /** A block goes bad as a whole. */
     private static final int BLOCK_BYTES = 4096;
 
-    private byte[] bytes;
+    private SparseBytes bytes = new SparseBytes();
     /** The offsets of blocks that are unreadable until they are overwritten. */
     private final Set<Long> bad = new HashSet<>();
     /** The offsets of blocks that cannot be read or written, with one entry per active fault. */
@@ -24,17 +23,17 @@ public final class SimDisk {
     private final List<SimDisk> followers = new ArrayList<>();
 
     public SimDisk(long sizeBytes) {
-        bytes = new byte[Math.toIntExact(sizeBytes)];
+        bytes.grow(sizeBytes);
     }
 
     public long sizeBytes() {
-        return bytes.length;
+        return bytes.size();
     }
 
     /** Extends the disk, and returns the offset of the new space. */
     public long grow(long moreBytes) {
-        int end = bytes.length;
-        bytes = Arrays.copyOf(bytes, Math.toIntExact(end + moreBytes));
+        long end = bytes.size();
+        bytes.grow(moreBytes);
         return end;
     }
 
@@ -52,7 +51,7 @@ public final class SimDisk {
     }
 
     public boolean holds(long offset, int length) {
-        return offset >= 0 && offset <= bytes.length - length;
+        return offset >= 0 && offset <= bytes.size() - length;
     }
 
     /** Makes the block at this offset unreadable until it is written. */
@@ -87,13 +86,15 @@ public final class SimDisk {
 
     /** Flips a bit. */
     public void rot(long offset, int bit) {
-        bytes[(int) offset] ^= (byte) (1 << bit);
+        byte[] one = image(Math.toIntExact(offset), 1);
+        one[0] ^= (byte) (1 << bit);
+        bytes.write(offset, one, 1);
     }
 
     /** Returns another disk with this content. One that follows gets every further write too, until it is dropped. */
     public SimDisk replicate(boolean follows) {
         SimDisk copy = new SimDisk(0);
-        copy.bytes = image();
+        copy.bytes = bytes.copy();
         if (follows) {
             followers.add(copy);
         }
@@ -106,21 +107,23 @@ public final class SimDisk {
 
     /** Returns a copy of the whole disk. */
     public byte[] image() {
-        return bytes.clone();
+        return image(0, Math.toIntExact(bytes.size()));
     }
 
     /** Returns a copy of the range. */
     public byte[] image(int offset, int length) {
-        return Arrays.copyOfRange(bytes, offset, offset + length);
+        byte[] range = new byte[length];
+        bytes.read(offset, ByteBuffer.wrap(range, 0, (int) Math.min(length, bytes.size() - offset)));
+        return range;
     }
 
     public void read(long offset, ByteBuffer into) {
-        into.put(bytes, (int) offset, into.remaining());
+        bytes.read(offset, into);
     }
 
     /** Applies the first {@code length} bytes of a write. */
     public void land(long offset, byte[] written, int length) {
-        System.arraycopy(written, 0, bytes, (int) offset, length);
+        bytes.write(offset, written, length);
         for (int i = 0; i < followers.size(); i++) {
             if (followers.get(i).holds(offset, length)) {
                 followers.get(i).land(offset, written, length);

@@ -60,6 +60,9 @@ final class StoredShapes {
 
         // The fields that were added after 0.1.0, oldest first, each with its value where a recording lacks it.
         added(Answer.class, "obstacle", Answer.Obstacle.NONE);
+        added(Attributes.class, "labels", "");
+        added(Attributes.class, "requires", "");
+        added(Attributes.class, "resources", "");
         added(AgentConfig.class, "firstOfBoot", false);
         added(AgentConfig.class, "fates", new FateLink(0, 0));
         added(Claim.class, "migration", Claim.Migration.NONE);

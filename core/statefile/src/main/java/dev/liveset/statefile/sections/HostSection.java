@@ -24,6 +24,13 @@ public final class HostSection {
     /** The {@link #release} that this code writes. */
     public static final int THIS_RELEASE = 900;
 
+    private static final int FIRST_WITH_LABELS = 900;
+
+    /** Whether the writer of a section with these fields knows labels. A host that has never run counts too. */
+    public static boolean knowsLabels(long incarnation, int release) {
+        return incarnation == 0 || release >= FIRST_WITH_LABELS;
+    }
+
     /** The unsigned 32-bit sequence number that xhad uses. */
     public int sequence;
 

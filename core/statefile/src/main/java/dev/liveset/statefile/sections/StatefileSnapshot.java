@@ -42,6 +42,9 @@ public final class StatefileSnapshot {
     /** The number of VMs that the disk was formatted for, or 0 if that is not known yet. */
     public int maxVms;
 
+    /** Whether the disk has no room for attributes beyond that of its VM records. It is known with {@link #maxVms}. */
+    public boolean isCompact;
+
     /** Whether the reader has given up a write whose call has still not returned, so that it may land at any time. */
     public boolean hasHangingWrite;
 
