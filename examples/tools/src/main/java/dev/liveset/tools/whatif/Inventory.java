@@ -30,6 +30,8 @@ final class Inventory {
             "enabled",
             "alive",
             "rack",
+            "labels",
+            "requires",
             "order",
             "delay",
             "to",
@@ -213,7 +215,7 @@ final class Inventory {
             caution(first(halted) + " not running, but " + (halted.size() == 1 ? "is" : "are")
                     + " counted as protected by default; write unprotected for a VM that should stay stopped");
         }
-        return pool.build();
+        return Requirements.applied(pool.build());
     }
 
     private static String first(List<String> names) {

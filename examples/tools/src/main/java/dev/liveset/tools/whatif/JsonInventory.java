@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -22,7 +23,8 @@ final class JsonInventory {
 
     static final Set<String> TOP = Set.of("resources", "groups", "hosts", "vms");
     private static final Set<String> GROUP = Set.of("name", "hard", "racks");
-    private static final Set<String> HOST = Set.of("name", "memory_mib", "reserved_mib", "enabled", "alive", "rack");
+    private static final Set<String> HOST =
+            Set.of("name", "memory_mib", "reserved_mib", "enabled", "alive", "rack", "labels");
     private static final Set<String> VM = Set.of(
             "name",
             "memory_mib",
@@ -32,7 +34,9 @@ final class JsonInventory {
             "order",
             "start_delay_s",
             "allowed_hosts",
-            "group");
+            "group",
+            "requires",
+            "labels");
 
     private final Inventory inventory;
 
@@ -124,6 +128,7 @@ final class JsonInventory {
         if (fields.containsKey("rack") && !fields.get("rack").isNull()) {
             host = host.inRack(Inventory.normal(fields.get("rack").name("the name of a rack")));
         }
+        host = host.withLabels(pairs(fields, "labels"));
         if (fields.containsKey("alive")) {
             host = host.alive(fields.get("alive").flag("alive"));
         }
@@ -133,6 +138,16 @@ final class JsonInventory {
             }
         }
         inventory.add(host, value.line(), value::mistake);
+    }
+
+    private static Map<String, String> pairs(Map<String, JsonValue> fields, String name) {
+        JsonValue given = fields.get(name);
+        if (given == null || given.isNull()) {
+            return Map.of();
+        }
+        Map<String, String> pairs = new TreeMap<>();
+        given.object(name).forEach((key, value) -> pairs.put(key, value.text("the value of a label")));
+        return Requirements.of(pairs, given::mistake);
     }
 
     private void vm(JsonValue value) {
@@ -160,7 +175,7 @@ final class JsonInventory {
     }
 
     private PlannerVm rules(PlannerVm plain, Map<String, JsonValue> fields) {
-        PlannerVm vm = plain;
+        PlannerVm vm = plain.withLabels(pairs(fields, "requires"));
         JsonValue protection = fields.get("protection");
         if (protection != null) {
             vm = vm.with(Inventory.protection(protection.text("protection"), protection::mistake));

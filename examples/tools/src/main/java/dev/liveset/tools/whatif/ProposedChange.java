@@ -10,6 +10,7 @@ import dev.liveset.failover.Protection;
 import dev.liveset.failover.search.Admission;
 import dev.liveset.failover.search.PlannerSession;
 import dev.liveset.failover.search.PoolChange;
+import dev.liveset.failover.targets.Room;
 import dev.liveset.words.NearestWord;
 import java.util.Comparator;
 import java.util.List;
@@ -21,9 +22,10 @@ import java.util.stream.IntStream;
 final class ProposedChange {
 
     /** The list of possible changes, for the help and for errors. */
-    static final String VERBS = "add-host NAME=MEMORY[,RESOURCE=AMOUNT], host-memory NAME=MEMORY, lose-host NAME,"
-            + " disable-host NAME, add-vm NAME=MEMORY,HOST[,RESOURCE=AMOUNT], start-vm NAME=HOST, migrate-vm NAME=HOST,"
-            + " stop-vm NAME, protect NAME or unprotect NAME";
+    static final String VERBS =
+            "add-host NAME=MEMORY[,labels=PAIRS][,RESOURCE=AMOUNT], host-memory NAME=MEMORY, lose-host NAME,"
+                    + " disable-host NAME, add-vm NAME=MEMORY,HOST[,requires=PAIRS][,RESOURCE=AMOUNT], start-vm NAME=HOST, migrate-vm NAME=HOST,"
+                    + " stop-vm NAME, protect NAME or unprotect NAME";
 
     private final String text;
     private final PlannerPool pool;
@@ -48,6 +50,9 @@ final class ProposedChange {
     Admission ask(PlannerSession session) {
         try {
             PoolChange change = change();
+            if (change instanceof PoolChange.AddHost add && !add.host().labels().isEmpty()) {
+                session.restartWith(Requirements.expecting(add.host(), pool));
+            }
             Admission admission = session.admit(change);
             session.apply(change);
             return admission;
@@ -96,9 +101,13 @@ final class ProposedChange {
         PlannerHost host = PlannerHost.of(name, Amounts.memoryMib(parts[0]));
         for (int i = 1; i < parts.length; i++) {
             String part = parts[i].strip();
-            host = part.startsWith("rack=")
-                    ? host.inRack(Inventory.normal(part.substring("rack=".length())))
-                    : host.with(resource(parts[i], host.resources()), amount(parts[i]));
+            if (part.startsWith("rack=")) {
+                host = host.inRack(Inventory.normal(part.substring("rack=".length())));
+            } else if (part.startsWith("labels=")) {
+                host = host.withLabels(pairs(part));
+            } else {
+                host = host.with(resource(parts[i], host.resources()), amount(parts[i]));
+            }
         }
         return new PoolChange.AddHost(host);
     }
@@ -123,10 +132,12 @@ final class ProposedChange {
         if (rest.length() > host.length()) {
             for (String part :
                     rest.substring(rest.indexOf(',', host.length()) + 1).split(",", -1)) {
-                vm = vm.with(resource(part, vm.resources()), amount(part));
+                vm = part.strip().startsWith("requires=")
+                        ? vm.withLabels(pairs(part))
+                        : vm.with(resource(part, vm.resources()), amount(part));
             }
         }
-        return new PoolChange.AddVm(on(vm, host));
+        return new PoolChange.AddVm(on(Requirements.applied(vm, pool), host));
     }
 
     /** A VM started, or moved from where it runs. */
@@ -151,7 +162,15 @@ final class ProposedChange {
             throw refused("needs " + Labels.mib(vm.memoryMib()) + " where " + hostName + " has "
                     + Labels.free(pool.freeMib(host)) + " free");
         }
+        new Room(pool).lack(vm, host).ifPresent(lack -> {
+            throw refused("names a host that lacks " + lack.words());
+        });
         return vm.on(host);
+    }
+
+    private Map<String, String> pairs(String part) {
+        return Requirements.parse(
+                part.substring(part.indexOf('=') + 1).strip(), expected -> refused("needs " + expected));
     }
 
     private String resource(String part, Map<String, Long> given) {

@@ -34,10 +34,10 @@ import picocli.CommandLine.Spec;
                     + " oVirt or CloudStack API (hosts and VMs); or libvirt (virsh capabilities and dumpxml, in"
                     + " one file per host, named after the host).",
             "It can also be JSON (*.json: {\"resources\": [...], \"groups\": [{name, hard, racks}], \"hosts\":"
-                    + " [{name, memory_mib, reserved_mib, enabled, alive, rack}], \"vms\": [{name, memory_mib, host,"
-                    + " migrating_to, protection, order, start_delay_s, allowed_hosts, group}]}) or lines of CSV:"
+                    + " [{name, memory_mib, reserved_mib, enabled, alive, rack, labels}], \"vms\": [{name, memory_mib, host,"
+                    + " migrating_to, protection, order, start_delay_s, allowed_hosts, group, requires}]}) or lines of CSV:"
                     + " host,NAME,MEMORY_MIB and vm,NAME,MEMORY_MIB,HOST,PROTECTION, each with further settings"
-                    + " like order=1 or reserved=2048. Memory is in MiB, or has a unit. A VM without a host does"
+                    + " like order=1, reserved=2048, cpus=4, labels=gpu=a100;zone=b or requires=gpu=a100. Memory is in MiB, or has a unit. A VM without a host does"
                     + " not run; it still needs room unless it is marked unprotected.",
             "If hosts have a rack (rack=NAME), the report also says whether the pool survives the loss of any one rack. group,NAME,hard,racks keeps a group in different racks."
         },
