@@ -34,7 +34,6 @@ final class Guest {
         """;
 
     final VmId id;
-    private final Path definitions;
     private final Path run;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile VmSight sight;
@@ -42,9 +41,8 @@ final class Guest {
     /** Differs for each run, so that the pool notices one that falls between two listings. */
     private volatile String words = "";
 
-    Guest(VmId id, Path definitions, Path run) {
+    Guest(VmId id, Path run) {
         this.id = id;
-        this.definitions = definitions;
         this.run = run;
         set(Files.exists(file("pid")) ? VmState.RUNNING : VmState.GONE);
     }
@@ -97,17 +95,22 @@ final class Guest {
         }
     }
 
-    /** Starts QEMU with the arguments in {@code UUID.args}, and waits until it has opened its monitor. */
-    Process launch(VmState state, String... more) throws Exception {
+    /** Returns the arguments of this run. A receiver needs the same, whatever the VM's labels say by now. */
+    List<String> arguments() throws IOException {
+        return Files.readAllLines(file("args"));
+    }
+
+    /** Starts QEMU, and waits until it has opened its monitor. */
+    Process launch(VmState state, List<String> arguments, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", AS_ORDINARY_PROCESS, "sh"));
         command.addAll(List.of("qemu-system-x86_64", "-nodefaults", "-no-shutdown"));
         command.addAll(List.of("-display", "none", "-pidfile", file("pid").toString()));
         command.addAll(List.of("-qmp", "unix:" + file("qmp") + ",server=on,wait=off"));
         command.addAll(List.of(more));
+        command.addAll(arguments);
         Process qemu;
         try {
-            Files.readAllLines(definitions.resolve(id + ".args"))
-                    .forEach(line -> command.add(line.replace("\uFEFF", "")));
+            Files.write(file("args"), arguments);
             Files.deleteIfExists(file("qmp"));
             qemu = new ProcessBuilder(command)
                     .redirectErrorStream(true)

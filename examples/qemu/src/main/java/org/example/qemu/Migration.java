@@ -26,7 +26,7 @@ import java.util.function.Function;
  *
  * <pre>
  *  source                          destination
- *  the VM's id               -->   starts a paused receiver, and answers
+ *  the VM's id and arguments -->   starts a paused receiver, and answers
  *  the memory, in chunks     -->   answers when the receiver has loaded it
  *  kills its QEMU, says "go" -->   resumes the guest, and answers
  * </pre>
@@ -53,6 +53,7 @@ final class Migration {
             throw new IOException("the guest is not running");
         }
         out.writeUTF(guest.id.toString());
+        out.writeUTF(String.join("\n", guest.arguments()));
         awaitAnswer();
         sendMemory(guest, System.nanoTime() + order.within().toNanos() / 10 * 9);
         awaitAnswer();
@@ -100,21 +101,22 @@ final class Migration {
     /** Serves one source. A failure goes back to it, so that the pool can say why the migration has failed. */
     void receive(Function<VmId, Guest> guests) throws IOException {
         Guest guest = guests.apply(VmId.parse(in.readUTF()));
+        List<String> arguments = in.readUTF().lines().toList();
         try {
-            guest.alone(() -> receive(guest));
+            guest.alone(() -> receive(guest, arguments));
             out.writeUTF("");
         } catch (Exception e) {
             out.writeUTF(e.toString());
         }
     }
 
-    private VmState receive(Guest guest) throws Exception {
+    private VmState receive(Guest guest, List<String> arguments) throws Exception {
         if (guest.isAlive()) {
             throw new IOException("the VM is here already");
         }
         Files.writeString(guest.file("arriving"), "");
         try {
-            Process qemu = guest.launch(VmState.ARRIVING, "-S", "-incoming", "fd:0");
+            Process qemu = guest.launch(VmState.ARRIVING, arguments, "-S", "-incoming", "fd:0");
             out.writeUTF("");
             try (OutputStream memory = qemu.getOutputStream()) {
                 for (int length = in.readInt(); length >= 0; length = in.readInt()) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Runs VMs as plain QEMU processes. Migrations arrive on the TCP port that has the heartbeat port's number. */
 public final class QemuHypervisor implements Hypervisor, Closeable {
     private final Map<VmId, Guest> guests = new ConcurrentHashMap<>();
-    private final Path definitions;
+    private final Path disks;
     private final Path run;
     private final SSLContext tls;
     private final SSLServerSocket migrations;
@@ -38,12 +38,12 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
     /**
      * Finds the VMs of an earlier process, and begins to accept migrations.
      *
-     * @param definitions a shared directory with a file {@code UUID.args} for each VM: QEMU's arguments, one on each line
+     * @param disks the shared directory with the guests' disks
      * @param run a local directory for QEMU's sockets, with a short path
      * @param tls trusts the pool's hosts, and nobody else
      */
-    public QemuHypervisor(Path definitions, Path run, InetSocketAddress self, SSLContext tls) throws IOException {
-        this.definitions = definitions;
+    public QemuHypervisor(Path disks, Path run, InetSocketAddress self, SSLContext tls) throws IOException {
+        this.disks = disks;
         this.run = Files.createDirectories(run);
         this.tls = tls;
         Files.setPosixFilePermissions(run, PosixFilePermissions.fromString("rwx------"));
@@ -57,7 +57,7 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
     }
 
     private Guest guest(VmId vm) {
-        return guests.computeIfAbsent(vm, id -> new Guest(id, definitions, run));
+        return guests.computeIfAbsent(vm, id -> new Guest(id, run));
     }
 
     @Override
@@ -79,7 +79,7 @@ public final class QemuHypervisor implements Hypervisor, Closeable {
         guest.alone(() -> {
             if (!guest.look().state().isHere()) {
                 guest.end(VmState.GONE); // Removes the files of an earlier run.
-                guest.launch(VmState.STARTING);
+                guest.launch(VmState.STARTING, Definition.arguments(vm, disks));
                 guest.set(VmState.RUNNING);
             }
             return guest;

@@ -12,6 +12,7 @@ import dev.liveset.VmId;
 import dev.liveset.contract.HypervisorContract;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmMove;
+import dev.liveset.recovery.VmNotStartedException;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSight;
 import dev.liveset.recovery.VmState;
@@ -113,7 +114,7 @@ class QemuContractTest extends HypervisorContract {
     }
 
     private static Guest outside(VmId id) {
-        return new Guest(id, site.shared, site.shared.resolve("h1"));
+        return new Guest(id, site.shared.resolve("h1"));
     }
 
     @Override
@@ -144,6 +145,28 @@ class QemuContractTest extends HypervisorContract {
         outside(vm.vm()).call("cont", Map.of());
         assertTrue(here.shutDown(order, Duration.ofSeconds(60)));
         assertEquals(List.of(VmState.HALTED), states(here));
+    }
+
+    @Test
+    void shouldMigrateAGuestAsItWasStartedAlthoughItsSettingsHaveChanged() throws Exception {
+        here.start(vm, PERMIT);
+        site.awaitTick(vm.vm());
+        vm = VmRecord.agile(vm.vm(), vm.name(), 32, vm.protection());
+
+        here.move(moveTo(2));
+
+        assertEquals(List.of(VmState.RUNNING), states(there));
+        assertEquals(1, site.awaitTick(vm.vm()).boots());
+    }
+
+    @Test
+    void shouldSayThatAVmLacksItsDiskLabel() {
+        VmRecord bare = VmRecord.agile(vm.vm(), vm.name(), 16, vm.protection());
+
+        String why = assertThrows(VmNotStartedException.class, () -> here.start(bare, PERMIT))
+                .getMessage();
+
+        assertTrue(why.contains("label 'disk'"), why);
     }
 
     @Test
@@ -206,6 +229,7 @@ class QemuContractTest extends HypervisorContract {
             try (Socket source = dying.accept()) {
                 DataInputStream in = new DataInputStream(source.getInputStream());
                 assertEquals(vm.vm().toString(), in.readUTF());
+                assertTrue(in.readUTF().contains("-smp\n2"));
                 new DataOutputStream(source.getOutputStream()).writeUTF("");
                 for (int n = 0, length = 0; n < chunks && length >= 0; n++) {
                     length = in.readInt();
@@ -245,7 +269,9 @@ class QemuContractTest extends HypervisorContract {
     void shouldEndAReceiverWhoseSourceNeverCame() throws Exception {
         try (Socket source = QemuHost.tls(site.shared).getSocketFactory().createSocket()) {
             source.connect(Site.address(2, site.port()));
-            new DataOutputStream(source.getOutputStream()).writeUTF(vm.vm().toString());
+            DataOutputStream out = new DataOutputStream(source.getOutputStream());
+            out.writeUTF(vm.vm().toString());
+            out.writeUTF(String.join("\n", Definition.arguments(vm, site.shared)));
             assertEquals("", new DataInputStream(source.getInputStream()).readUTF());
             assertEquals(List.of(VmState.ARRIVING), states(there));
         }
@@ -256,7 +282,7 @@ class QemuContractTest extends HypervisorContract {
     void shouldEndTheReceiverOfAnEarlierProcess() throws Exception {
         Guest left = outside(vm.vm());
         Files.writeString(left.file("arriving"), "");
-        left.launch(VmState.ARRIVING, "-S", "-incoming", "defer");
+        left.launch(VmState.ARRIVING, Definition.arguments(vm, site.shared), "-S", "-incoming", "defer");
         assertEquals(Set.of(), successor().running());
         assertFalse(left.isAlive());
     }

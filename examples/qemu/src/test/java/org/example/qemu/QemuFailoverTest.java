@@ -48,7 +48,7 @@ class QemuFailoverTest {
     }
 
     private boolean isOn(int host, VmId vm) throws IOException {
-        return new Guest(vm, shared, shared.resolve("h" + host)).isAlive();
+        return new Guest(vm, shared.resolve("h" + host)).isAlive();
     }
 
     private void start(Site site, int host) throws IOException {

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
+import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.VmSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -75,9 +79,22 @@ final class Site {
     VmRecord define(int number, boolean locks) throws IOException {
         VmId vm = new VmId(0, number);
         Files.write(disk(vm), Arrays.copyOf(Files.readAllBytes(shared.resolve("guest.bin")), 1 << 20));
-        String drive = "if=virtio,format=raw,file=" + disk(vm) + ",file.locking=" + (locks ? "on" : "off");
-        Files.write(shared.resolve(vm + ".args"), List.of("-machine", "pc", "-m", "16", "-drive", drive));
-        return VmRecord.agile(vm, "vm" + number, 16, VmRecord.Protection.RESTART);
+        VmSpec spec = spec(vm, locks);
+        return spec.record(new PoolConfig(
+                "site",
+                Generation.parse(new UUID(0, 1).toString()),
+                List.of(host(1)),
+                TimingPresets.balanced(),
+                PoolConfig.Mode.STRICT));
+    }
+
+    static VmSpec spec(VmId vm, boolean locks) {
+        return VmSpec.builder(vm, "vm" + vm.low())
+                .memoryMib(16)
+                .resource("cpus", 2)
+                .label("disk", vm + ".img")
+                .label("options", locks ? null : "-set drive.disk.file.locking=off")
+                .build();
     }
 
     Path disk(VmId vm) {

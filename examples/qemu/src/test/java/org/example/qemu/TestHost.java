@@ -1,6 +1,7 @@
 package org.example.qemu;
 
 import dev.liveset.TimingPresets;
+import dev.liveset.VmId;
 import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
@@ -55,7 +56,11 @@ final class TestHost {
                         1024)
                 .start();
         member.joined().get();
-        Site.await("both hosts join", () -> member.live().size() == 2);
+        QemuHost.declareCpus(member, 2);
+        Site.await(
+                "both hosts have CPUs",
+                () -> member.view().get().hosts().stream()
+                        .allMatch(host -> host.isLive() && !host.resources().isEmpty()));
         Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
         while (input.hasNextInt()) {
             UUID host = member.view()
@@ -64,7 +69,12 @@ final class TestHost {
                     .orElseThrow()
                     .id();
             if (member.view().get().vm(VM).isEmpty()) {
-                member.operations().add(VM, "db1", 16, Map.of()).get().orThrow();
+                Map<String, String> settings = Map.of(
+                        "resources",
+                        "cpus=2",
+                        "labels",
+                        "disk=" + VmId.of(VM) + ".img,options=-set drive.disk.file.locking=off");
+                member.operations().add(VM, "db1", 16, settings).get().orThrow();
                 member.operations().start(VM, host).done().get().orThrow();
             } else {
                 member.operations().migrate(VM, host).done().get().orThrow();
