@@ -7,6 +7,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.agent.step.ReleaseCheck;
 import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.targets.Room;
 import dev.liveset.internal.PoolState;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
@@ -18,6 +19,7 @@ import dev.liveset.member.journal.JournalEntry.Field;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.settings.LabelList;
 import dev.liveset.recovery.table.Answer;
 import dev.liveset.recovery.table.CallError;
 import dev.liveset.recovery.table.ClaimState;
@@ -466,10 +468,12 @@ final class ProblemSearch {
         if (!view.haEnabled() || !vm.isUp() || !vm.shouldRun() || vm.protection() != VmRecord.Protection.RESTART) {
             return null;
         }
-        long allowed = vm.record().allowedHosts() & picture.pool().countedHosts();
+        long allowed = vm.record().eligibleHosts() & picture.pool().countedHosts();
         long others = HostSet.without(allowed, vm.hostIndex());
         if (allowed == HostSet.EMPTY) {
-            return "it is allowed on none";
+            return vm.record().requirements().isEmpty()
+                    ? "it is allowed on none"
+                    : "none has the labels that it requires";
         } else if (others == HostSet.EMPTY) {
             return null;
         }
@@ -479,12 +483,20 @@ final class ProblemSearch {
                 return null;
             }
         }
-        return vm.unfitHosts().isEmpty() ? "none has enough memory" : "it cannot start on " + unfitHosts(vm);
+        String small = vm.resources().isEmpty()
+                ? "none has enough memory"
+                : "none has enough memory and "
+                        + String.join(" and ", vm.resources().keySet());
+        return vm.unfitHosts().isEmpty() ? small : "it cannot start on " + unfitHosts(vm);
     }
 
     /** A host that has never started has not stated its memory. */
     private boolean isTooSmall(SeenVm vm, int host) {
-        return picture.memoryMib(host) > 0 && picture.memoryMib(host) < vm.memoryMib();
+        boolean lacksMemory = picture.memoryMib(host) > 0 && picture.memoryMib(host) < vm.memoryMib();
+        return lacksMemory
+                || !Room.areWithin(
+                        vm.resources(),
+                        LabelList.amounts(picture.table().hostAttributes(host).resources()));
     }
 
     private static String unfitHosts(SeenVm vm) {
