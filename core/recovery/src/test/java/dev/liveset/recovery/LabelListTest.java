@@ -1,14 +1,14 @@
 package dev.liveset.recovery;
 
-import static dev.liveset.recovery.settings.LabelList.LABELS;
-import static dev.liveset.recovery.settings.LabelList.RESOURCES;
+import static dev.liveset.recovery.table.LabelList.LABELS;
+import static dev.liveset.recovery.table.LabelList.RESOURCES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.liveset.LivesetException;
-import dev.liveset.recovery.settings.LabelList;
+import dev.liveset.recovery.table.LabelList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
  * Reads and prepares the regions of the extension area for {@link StatefileStore}. Unlike section I/O, it may allocate.
@@ -437,20 +436,12 @@ public final class RegionStore implements AutoCloseable {
         }
     }
 
-    /**
-     * Reads the area's header on first use. Returns false if there is no header of this generation. Throws if the disk
-     * has shrunk, because the regions may be intact when it has its size back.
-     */
+    /** Reads the area's header on first use. Returns false if there is no header of this generation. */
     private boolean findGeometry() throws IOException {
         if (geometry == null) {
             try (CheckedMemory page = CheckedMemory.allocate(CheckedMemory.PAGE_BYTES)) {
-                vdi.read(Geometry.AREA, page.buffer(0, CheckedMemory.PAGE_BYTES));
-                Optional<Geometry> found = codec.area.decode(page, 0);
-                if (found.isPresent() && found.get().statefileBytes() > vdi.sizeBytes()) {
-                    throw new IOException("the disk is shorter than the statefile that was formatted on it");
-                }
-                if (found.isPresent()) {
-                    geometry = found.get();
+                geometry = StatefileRoom.readHeader(vdi, codec, page);
+                if (geometry != null) {
                     formattedHosts = codec.area.stated(page, 0).orElseThrow().hosts();
                     forwardingAddress = codec.word.decode(page, 0);
                     reserve(CheckedMemory.PAGE_BYTES);
@@ -509,16 +500,6 @@ public final class RegionStore implements AutoCloseable {
     /** Returns the area's geometry, or null until the header has been read. */
     Geometry knownGeometry() {
         return geometry;
-    }
-
-    /** Reads the geometry of a disk. Throws if it is not a statefile of this pool. */
-    static Geometry geometryOf(StatefileVdi disk, PoolCodec codec) throws IOException {
-        try (RegionStore regions = new RegionStore(codec, disk)) {
-            if (regions.maxVms() == 0) {
-                throw new IOException("the disk holds no statefile of this pool, or this host has another key");
-            }
-            return regions.geometry;
-        }
     }
 
     @Override

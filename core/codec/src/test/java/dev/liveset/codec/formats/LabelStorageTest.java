@@ -8,6 +8,7 @@ import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.codec.PoolKeys;
+import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.TestPool;
 import dev.liveset.codec.region.Geometry;
@@ -56,7 +57,7 @@ class LabelStorageTest {
 
     private static ImageVdi formatted(StatefileRoom room) throws IOException {
         ImageVdi disk = ImageVdi.ofSize(room.sizeBytes(POOL));
-        room.format(disk, POOL, KEYS);
+        StatefileFormat.format(disk, POOL, room, KEYS);
         return disk;
     }
 

@@ -6,7 +6,7 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.SearchingPlanner;
-import dev.liveset.failover.targets.Room;
+import dev.liveset.failover.search.Room;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Problem.Code;

@@ -2,6 +2,7 @@ package dev.liveset.failover.targets;
 
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.search.Room;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

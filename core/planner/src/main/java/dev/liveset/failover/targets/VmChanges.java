@@ -7,6 +7,7 @@ import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
+import dev.liveset.failover.search.Room;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;

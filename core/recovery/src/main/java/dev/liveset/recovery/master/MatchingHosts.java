@@ -3,7 +3,7 @@ package dev.liveset.recovery.master;
 import dev.liveset.HostSet;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.settings.LabelList;
+import dev.liveset.recovery.table.LabelList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

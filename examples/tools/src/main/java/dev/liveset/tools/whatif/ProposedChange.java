@@ -10,7 +10,7 @@ import dev.liveset.failover.Protection;
 import dev.liveset.failover.search.Admission;
 import dev.liveset.failover.search.PlannerSession;
 import dev.liveset.failover.search.PoolChange;
-import dev.liveset.failover.targets.Room;
+import dev.liveset.failover.search.Room;
 import dev.liveset.words.NearestWord;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.failover.PlannerHost;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
-import dev.liveset.recovery.settings.LabelList;
+import dev.liveset.recovery.table.LabelList;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.function.Function;

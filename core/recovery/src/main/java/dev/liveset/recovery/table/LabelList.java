@@ -1,4 +1,4 @@
-package dev.liveset.recovery.settings;
+package dev.liveset.recovery.table;
 
 import static dev.liveset.LivesetException.invalid;
 import static dev.liveset.failover.search.LabelMap.SEPARATOR;
@@ -6,12 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.liveset.failover.search.LabelMap;
 import dev.liveset.spelling.Spellings;
-import java.net.URLDecoder;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -37,7 +38,7 @@ public enum LabelList {
 
     private static final Pattern KEY = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}._/:-]{0,62}");
     private static final Pattern AMOUNT = Pattern.compile("[0-9]{1,9}");
-    private static final Pattern NO_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
+    private static final Pattern ESCAPES = Pattern.compile("(?:%\\p{XDigit}{2})++");
 
     private final String setting;
     private final int maxBytes;
@@ -208,17 +209,16 @@ public enum LabelList {
         return text.toString();
     }
 
-    /** A percent sign that begins no escape stands for itself, and so does a plus sign. */
+    /** A percent sign that begins no escape stands for itself. */
     private static String unescaped(String written) {
-        if (!written.contains("%")) {
-            return written;
-        }
-        String value =
-                URLDecoder.decode(NO_ESCAPE.matcher(written).replaceAll("%25").replace("+", "%2B"), UTF_8);
-        if (value.contains("\uFFFD") && !written.contains("\uFFFD")) {
-            throw invalid("'" + written + "' has an escape that is not UTF-8; write a percent sign as %25.");
-        }
-        return value;
+        return ESCAPES.matcher(written).replaceAll(run -> {
+            byte[] bytes = HexFormat.of().withPrefix("%").parseHex(run.group());
+            String text = new String(bytes, UTF_8);
+            if (!Arrays.equals(bytes, text.getBytes(UTF_8))) {
+                throw invalid("'" + written + "' has an escape that is not UTF-8; write a percent sign as %25.");
+            }
+            return Matcher.quoteReplacement(text);
+        });
     }
 
     /** Returns the pairs of a stored list, or those that a stored change sets. */

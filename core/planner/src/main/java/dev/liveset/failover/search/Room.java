@@ -1,9 +1,8 @@
-package dev.liveset.failover.targets;
+package dev.liveset.failover.search;
 
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
-import dev.liveset.failover.search.PoolArrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
