@@ -36,6 +36,7 @@ class ArchitectureTest {
             Map.entry("fencing.rules", "fencing"),
             Map.entry("heartbeat.messages", "heartbeat"),
             Map.entry("io.machine", "io"),
+            Map.entry("io.probe", "io"),
             Map.entry("quorum.membership", "quorum"),
             Map.entry("recovery.table", "recovery"),
             Map.entry("runtime.host", "runtime"),

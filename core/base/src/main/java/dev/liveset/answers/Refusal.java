@@ -1,6 +1,7 @@
 package dev.liveset.answers;
 
 import dev.liveset.Reason;
+import dev.liveset.words.Advice;
 
 /** The refusals that have a {@link Reason}. */
 public enum Refusal {

@@ -11,7 +11,7 @@ import dev.liveset.io.machine.Libc;
 import dev.liveset.io.machine.LinuxWatchdogOpener;
 import dev.liveset.io.machine.WatchdogDevice;
 import dev.liveset.io.machine.WatchdogFinding;
-import dev.liveset.io.machine.WatchdogProof;
+import dev.liveset.io.machine.WatchdogRules;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,13 +129,13 @@ public final class HardwareWatchdog implements Watchdog {
         int longestSeconds = wholeSeconds(timeoutNanos);
         List<WatchdogFinding> found = new ArrayList<>();
         Optional<DrillRecord> drill = drill();
-        found.addAll(WatchdogProof.ofDrill(drill, name()));
-        WatchdogProof.require(config, found); // Check before opening: some devices cannot be stopped again.
+        found.addAll(WatchdogRules.ofDrill(drill, name()));
+        WatchdogRules.require(config, found); // Check before opening: some devices cannot be stopped again.
         WatchdogDevice opened = opener.open();
         try {
-            found.addAll(WatchdogProof.ofKind(opened, opener.nowayout()));
-            found.addAll(WatchdogProof.ofGuests(opened, opener));
-            WatchdogProof.require(config, found);
+            found.addAll(WatchdogRules.ofKind(opened, opener.nowayout()));
+            found.addAll(WatchdogRules.ofGuests(opened, opener));
+            WatchdogRules.require(config, found);
             timeouts = TimeoutTable.tryOut(opened, longestSeconds);
             probesUpToSeconds = 0;
             identity = opened.identity();
@@ -144,10 +144,10 @@ public final class HardwareWatchdog implements Watchdog {
             if (index < 0) {
                 throw noTimeout(identity, usableSeconds);
             }
-            found.addAll(WatchdogProof.ofDevice(identity, drill, longestSeconds, timeouts.secondsRead(index), name()));
-            WatchdogProof.require(config, found);
+            found.addAll(WatchdogRules.ofDevice(identity, drill, longestSeconds, timeouts.secondsRead(index), name()));
+            WatchdogRules.require(config, found);
             if (opener.nowayout()) {
-                found.add(WatchdogProof.nowayout(name()));
+                found.add(WatchdogRules.nowayout(name()));
             }
             setLateness(Lateness.of(drill), timeouts.secondsRead(index));
             current = NONE;
@@ -189,10 +189,10 @@ public final class HardwareWatchdog implements Watchdog {
         }
         String otherKind = opener.otherKind();
         if (!otherKind.isEmpty()) {
-            throw new LivesetException(Code.WATCHDOG_ERROR, WatchdogProof.otherKind(config.device(), otherKind) + ".");
+            throw new LivesetException(Code.WATCHDOG_ERROR, WatchdogRules.otherKind(config.device(), otherKind) + ".");
         }
         Optional<DrillRecord> drill = drill();
-        WatchdogProof.require(config, WatchdogProof.ofDrill(drill, name()));
+        WatchdogRules.require(config, WatchdogRules.ofDrill(drill, name()));
         String driver =
                 knownAs != null ? knownAs : drill.map(DrillRecord::identity).orElse("not opened yet");
         int expected = tried == null ? seconds : tried.expectedSeconds(seconds);
@@ -204,7 +204,7 @@ public final class HardwareWatchdog implements Watchdog {
             throw error("(" + driver + ") counts at most " + limit + " s; use shorter watchdog timeouts");
         }
         int read = limit > 0 ? Math.min(limit, expected) : expected;
-        WatchdogProof.require(config, WatchdogProof.ofDevice(driver, drill, seconds, read, name()));
+        WatchdogRules.require(config, WatchdogRules.ofDevice(driver, drill, seconds, read, name()));
     }
 
     private static int wholeSeconds(long timeoutNanos) {
@@ -595,7 +595,7 @@ public final class HardwareWatchdog implements Watchdog {
      */
     private boolean stop(WatchdogDevice running) {
         boolean disabled = running.disable();
-        boolean magic = WatchdogProof.stopsByMagic(running);
+        boolean magic = WatchdogRules.stopsByMagic(running);
         if (!disabled && (!magic || opener.nowayout())) {
             return false;
         }

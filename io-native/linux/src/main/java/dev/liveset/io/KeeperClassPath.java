@@ -35,7 +35,7 @@ final class KeeperClassPath implements AutoCloseable {
             List.of(KeeperMain.class, LivesetException.class, Native.class);
 
     private static final Pattern NEEDED = Pattern.compile(
-            "dev/liveset/(internal/|io/|io/machine/)?[^/]+\\.class|com/sun/jna/(.+\\.class|linux-[^/]+/.+)");
+            "dev/liveset/(internal/|words/|io/|io/machine/|io/probe/)?[^/]+\\.class|com/sun/jna/(.+\\.class|linux-[^/]+/.+)");
 
     private final Set<String> places = new LinkedHashSet<>();
     /** Null if every jar is a file. */

@@ -14,7 +14,7 @@ import dev.liveset.io.machine.SimulatedWatchdogDriver;
 import dev.liveset.io.machine.WatchdogDevice;
 import dev.liveset.io.machine.WatchdogExamination;
 import dev.liveset.io.machine.WatchdogFinding;
-import dev.liveset.io.machine.WatchdogProof;
+import dev.liveset.io.probe.WatchdogProof;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

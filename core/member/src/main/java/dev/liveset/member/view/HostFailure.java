@@ -1,11 +1,11 @@
 package dev.liveset.member.view;
 
 import dev.liveset.PoolConfig;
-import dev.liveset.answers.Advice;
 import dev.liveset.fencing.Evidence;
 import dev.liveset.fencing.Verdict;
 import dev.liveset.fencing.VerdictCode;
 import dev.liveset.runtime.ToldVerdict;
+import dev.liveset.words.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.liveset.member.view;
 
 import dev.liveset.HostSet;
-import dev.liveset.answers.Advice;
 import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.LeftOver;
@@ -24,6 +23,7 @@ import dev.liveset.recovery.moves.Uplinks;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PlacementRules;
 import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.words.Advice;
 import dev.liveset.words.Words;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

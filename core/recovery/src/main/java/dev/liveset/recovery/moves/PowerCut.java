@@ -1,10 +1,10 @@
 package dev.liveset.recovery.moves;
 
-import dev.liveset.answers.Advice;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolIntent;
+import dev.liveset.words.Advice;
 
 /** When a host may cut the power of a guest that the table wants stopped (RECOVERY.md, "A guest that stays up"). */
 public enum PowerCut {

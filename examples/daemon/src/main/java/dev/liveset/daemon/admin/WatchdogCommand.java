@@ -5,7 +5,7 @@ import dev.liveset.LivesetException.Code;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.watchdog.WatchdogOptions;
 import dev.liveset.io.FireDrill;
-import dev.liveset.io.machine.WatchdogProof;
+import dev.liveset.io.probe.WatchdogProof;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

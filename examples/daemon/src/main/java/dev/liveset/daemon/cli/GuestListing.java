@@ -1,7 +1,7 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.daemon.support.PlainText;
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package dev.liveset.daemon.setup;
 
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.liveset.daemon.setup;
 
 import dev.liveset.io.Finding;
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import dev.liveset.member.Problem;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.liveset.daemon.xen;
 
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import dev.liveset.member.Problem;
 import java.io.IOException;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.TimingPresets;
 import dev.liveset.daemon.xen.FakeDom0;
 import dev.liveset.io.Finding;
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package dev.liveset.daemon.xen;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -48,8 +48,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The process that is one boot of a machine in the lab. It is a {@link Member} whose statefile and heartbeats run through
- * {@link Cables}, and which exchanges {@link Message}s with the lab on its standard input and output.
+ * The process that is one boot of a machine in the lab. It is a {@link Member} whose agent reaches the statefile and the
+ * other hosts through {@link Cables}, and which exchanges {@link Message}s with the lab on its standard input and output.
  *
  * <p>All its VMs end with its process group, so a keeper process is a full watchdog for it.
  */
@@ -132,12 +132,12 @@ public final class LabHost {
         Member.Builder builder = file.configure(Member.builder(), KeyOption.given(keyFile))
                 .directory(stateDirectory)
                 .self(self.id().uuid(), name, self.addresses().toArray(InetSocketAddress[]::new))
-                .statefiles(disk -> new FaultyVdi(StatefileDisk.open(file.disk(disk)), cables))
                 .heartbeatChannel((pool, index) ->
                         new FaultyChannel(UdpHeartbeatChannel.open(pool, index, output::warning), cables))
                 .watchdog(() -> new ReportingWatchdog(keeper, output::fencing, true))
                 .vms(new ReportingHypervisor(hypervisor, output::vm), vms.memoryMib())
                 .customize(host -> HostBuilder.of(host)
+                        .statefiles(disk -> new FaultyVdi(StatefileDisk.open(file.disk(disk)), cables))
                         .observer(output)
                         .bootId(bootId)
                         .vmDeadlines(vms.deadlines())

@@ -2,11 +2,11 @@ package dev.liveset.io.libvirt;
 
 import dev.liveset.LivesetException;
 import dev.liveset.VmId;
-import dev.liveset.answers.Advice;
 import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.LibvirtDomains.Domain;
 import dev.liveset.io.storage.HostStorage;
 import dev.liveset.recovery.CommandResult;
+import dev.liveset.words.Advice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.liveset.io.libvirt.binding.LibvirtException;
 import dev.liveset.io.libvirt.checks.HookProbe;
 import dev.liveset.io.libvirt.checks.StartHook;
 import dev.liveset.io.libvirt.home.LibvirtHost;
-import dev.liveset.io.machine.XenHost;
+import dev.liveset.io.probe.XenHost;
 import dev.liveset.member.Problem;
 import dev.liveset.runtime.threads.DaemonThreads;
 import dev.liveset.words.IoReason;

@@ -89,4 +89,17 @@ public record DeviceHolder(long pid, String command) {
         };
         return String.format(Locale.ROOT, "process %d (%s)%s", pid, command, hint);
     }
+
+    /**
+     * Describes the processes that have the device open. Mentions a holder process only if its host process is gone.
+     */
+    static String words(List<DeviceHolder> holders) {
+        List<DeviceHolder> users = holders.stream()
+                .filter(holder -> !holder.command().equals(HolderProcess.NAME))
+                .toList();
+        return String.join(
+                " and ",
+                (users.isEmpty() ? holders : users)
+                        .stream().map(one -> one.words()).toList());
+    }
 }

@@ -54,7 +54,7 @@ public record DrillRecord(
     private static final Set<String> KEYS = Set.of("state", "driver", "timeout-s", "delay-ms", "boot", "detail");
 
     /** Earlier releases reject a key that they do not know, but skip a line without a space. */
-    static final String MODULE = "module=";
+    public static final String MODULE = "module=";
 
     public DrillRecord(
             State state, String identity, int timeoutSeconds, long delayMillis, String bootId, String detail) {

@@ -96,7 +96,7 @@ public final class LinuxWatchdogDevice implements WatchdogDevice {
         List<DeviceHolder> holders = DeviceHolder.of(path);
         return holders.isEmpty()
                 ? "by an unknown program, or was left running by one; stop that program from using it first"
-                : "by " + WatchdogExamination.words(holders);
+                : "by " + DeviceHolder.words(holders);
     }
 
     private static LivesetException error(String name, String why) {

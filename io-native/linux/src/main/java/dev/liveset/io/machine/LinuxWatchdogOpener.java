@@ -2,6 +2,7 @@ package dev.liveset.io.machine;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
+import dev.liveset.io.probe.XenHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ public record LinuxWatchdogOpener(Path device, Path classDirectory) implements W
     public WatchdogDevice open() {
         String kind = otherKind();
         if (!kind.isEmpty()) {
-            throw new LivesetException(Code.WATCHDOG_ERROR, WatchdogProof.otherKind(device, kind) + ".");
+            throw new LivesetException(Code.WATCHDOG_ERROR, WatchdogRules.otherKind(device, kind) + ".");
         }
         if (provenStopped()) {
             HolderProcess.endLeftBehind(device);

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /** Finds and loads the kernel module of a watchdog. */
-final class WatchdogDriver {
+public final class WatchdogDriver {
     private static final Duration LOAD_LIMIT = Duration.ofSeconds(10);
 
     /** For drivers that have no device in sysfs, and for drill records from before 0.4.0, which name no module. */
@@ -31,7 +31,7 @@ final class WatchdogDriver {
      *
      * @param sysfs the watchdog's directory in {@code /sys/class/watchdog}
      */
-    static String module(Path sysfs, String identity) {
+    public static String module(Path sysfs, String identity) {
         try {
             return Files.readSymbolicLink(sysfs.resolve("device/driver/module"))
                     .getFileName()
@@ -41,7 +41,7 @@ final class WatchdogDriver {
         }
     }
 
-    static String byIdentity(String identity) {
+    public static String byIdentity(String identity) {
         return BY_IDENTITY.getOrDefault(identity, "");
     }
 

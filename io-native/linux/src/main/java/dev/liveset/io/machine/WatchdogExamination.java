@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;
+import dev.liveset.io.probe.WatchdogProof;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class WatchdogExamination {
     private final List<WatchdogFinding> findings = new ArrayList<>();
     private String identity = "";
 
-    WatchdogExamination(HardwareWatchdogConfig config) {
+    public WatchdogExamination(HardwareWatchdogConfig config) {
         this(config, new LinuxWatchdogOpener(config.device(), Path.of("/sys/class/watchdog")));
     }
 
@@ -33,7 +34,7 @@ public final class WatchdogExamination {
         String device = config.device().toString();
         String otherKind = opener.otherKind();
         if (!otherKind.isEmpty()) {
-            find(WatchdogDoubt.UNUSABLE, WatchdogProof.otherKind(config.device(), otherKind));
+            find(WatchdogDoubt.UNUSABLE, WatchdogRules.otherKind(config.device(), otherKind));
             return result();
         }
         Optional<DrillRecord> drill = drill();
@@ -53,7 +54,7 @@ public final class WatchdogExamination {
                     timeout.toSeconds(),
                     lateNanos / 1e9));
         }
-        findings.addAll(WatchdogProof.ofDrill(drill, device));
+        findings.addAll(WatchdogRules.ofDrill(drill, device));
         List<DeviceHolder> holders = DeviceHolder.of(config.device());
         if (opener.provenStopped()) {
             holders.removeIf(holder -> holder.command().equals(HolderProcess.NAME)); // The opener kills them.
@@ -64,9 +65,9 @@ public final class WatchdogExamination {
                     "There is no " + device
                             + "; load the driver of this machine's watchdog, or use the software watchdog (keeper)");
         } else if (!holders.isEmpty()) {
-            find(WatchdogDoubt.BUSY, "The watchdog " + device + " is held by " + words(holders));
+            find(WatchdogDoubt.BUSY, "The watchdog " + device + " is held by " + DeviceHolder.words(holders));
         } else if (opener.nowayout()) {
-            findings.add(WatchdogProof.nowayout(device));
+            findings.add(WatchdogRules.nowayout(device));
             facts.add("it was not tested, because it cannot be stopped once it runs");
         } else {
             probe((int) Math.min(timeout.toSeconds(), Integer.MAX_VALUE), drill);
@@ -75,20 +76,7 @@ public final class WatchdogExamination {
     }
 
     private WatchdogProof result() {
-        return new WatchdogProof(identity, facts, findings, WatchdogProof.refused(config, findings));
-    }
-
-    /**
-     * Describes the processes that have the device open. Mentions a holder process only if its host process is gone.
-     */
-    static String words(List<DeviceHolder> holders) {
-        List<DeviceHolder> users = holders.stream()
-                .filter(holder -> !holder.command().equals(HolderProcess.NAME))
-                .toList();
-        return String.join(
-                " and ",
-                (users.isEmpty() ? holders : users)
-                        .stream().map(DeviceHolder::words).toList());
+        return new WatchdogProof(identity, facts, findings, WatchdogRules.refused(config, findings));
     }
 
     private Optional<DrillRecord> drill() {
@@ -120,12 +108,12 @@ public final class WatchdogExamination {
                     + Integer.toHexString(device.options()));
             facts.add("last reset " + (opener.resetByWatchdog() ? "by this watchdog" : "not by this watchdog")
                     + ", according to its driver");
-            findings.addAll(WatchdogProof.ofKind(device, opener.nowayout()));
-            findings.addAll(WatchdogProof.ofGuests(device, opener));
+            findings.addAll(WatchdogRules.ofKind(device, opener.nowayout()));
+            findings.addAll(WatchdogRules.ofGuests(device, opener));
             int set = device.setTimeoutSeconds(seconds);
             int read = set < 0 ? device.timeoutSeconds() : set;
             facts.add("when asked for " + seconds + " s, it is set to " + read + " s");
-            findings.addAll(WatchdogProof.ofDevice(
+            findings.addAll(WatchdogRules.ofDevice(
                     identity, drill, seconds, read, config.device().toString()));
             boolean pretimeout = (device.options() & WatchdogDevice.PRETIMEOUT) != 0;
             facts.add(pretimeout ? "it has a pretimeout" : "it has no pretimeout");

@@ -129,10 +129,10 @@ class HolderProcessTest {
 
     @Test
     void shouldBeToldOfOnlyWhenItsHostHasDied() {
-        String alive = WatchdogExamination.words(DeviceHolder.of(device));
+        String alive = DeviceHolder.words(DeviceHolder.of(device));
         assertFalse(alive.contains(HolderProcess.NAME), alive);
         Libc.close(descriptor);
-        String dead = WatchdogExamination.words(DeviceHolder.of(device));
+        String dead = DeviceHolder.words(DeviceHolder.of(device));
         assertTrue(dead.contains("has died here"), dead);
         descriptor = -1;
     }

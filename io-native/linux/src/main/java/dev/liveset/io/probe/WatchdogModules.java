@@ -1,6 +1,8 @@
-package dev.liveset.io.machine;
+package dev.liveset.io.probe;
 
 import dev.liveset.io.Finding;
+import dev.liveset.io.machine.DrillRecord;
+import dev.liveset.io.machine.WatchdogDriver;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.liveset.io.machine;
+package dev.liveset.io.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package dev.liveset.answers;
+package dev.liveset.words;
 
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package dev.liveset.answers;
+package dev.liveset.words;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
