@@ -10,7 +10,7 @@ turns=${3:-5}
 [ -f "$target/liveset.jar" ] || (cd "$root" && mvn -q -pl examples -am -DskipTests package)
 work=$(mktemp -d)
 pids=()
-trap 'kill "${pids[@]}" 2>/dev/null; wait; rm -rf "$work"' EXIT
+trap 'kill -KILL "${pids[@]}" 2>/dev/null; wait; rm -rf "$work"' EXIT
 
 pool() { # NAME JAR SETTINGS
     mkdir "$work/$1"

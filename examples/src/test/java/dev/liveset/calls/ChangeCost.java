@@ -66,6 +66,7 @@ final class ChangeCost {
     private static void run(Path directory, int vms, String settings) throws IOException, InterruptedException {
         List<InstantHypervisor> hypervisors = new ArrayList<>();
         Member member = startPool(directory, hypervisors);
+        System.err.println(directory.getFileName() + ": the pool is up");
         PoolOperations operations = member.operations();
         operations
                 .restore(IntStream.range(0, vms)
@@ -73,6 +74,7 @@ final class ChangeCost {
                         .toList())
                 .join()
                 .orThrow();
+        System.err.println(directory.getFileName() + ": imported");
         while (hypervisors.stream().mapToInt(one -> one.vms.size()).sum() < vms) {
             Thread.sleep(100);
         }
@@ -80,6 +82,7 @@ final class ChangeCost {
             seen = member.journal().cursor();
             Thread.sleep(3_000);
         }
+        System.err.println(directory.getFileName() + ": all VMs run");
         System.out.println("ready");
         BufferedReader turns = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (int turn = 0; turns.readLine() != null; turn++) {
