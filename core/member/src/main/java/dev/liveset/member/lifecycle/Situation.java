@@ -1,5 +1,6 @@
 package dev.liveset.member.lifecycle;
 
+import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.recovery.table.Manifest;
@@ -27,6 +28,7 @@ public record Situation(
         PoolIntent stored,
         Manifest manifest,
         boolean isFenced) {
+    private static final int CYCLES_OF_AN_ELECTION = 12;
 
     /** What the member's agent is doing. */
     public enum Stage {
@@ -60,6 +62,17 @@ public record Situation(
         boolean hasNoAgent() {
             return this == UNTRIED || this == IDLE || this == LEFT;
         }
+    }
+
+    /** Returns whether this host is the only member that could be master. */
+    boolean isAlone() {
+        return HostSet.size(status.liveset() & ~status.excluded()) <= 1;
+    }
+
+    /** Returns how long an election may take before it counts as failed. */
+    long electionNanos() {
+        long cycleNanos = pool == null ? 0 : pool.timings().statefileIntervalNanos();
+        return Math.max(5 * Procedure.SECOND, CYCLES_OF_AN_ELECTION * cycleNanos);
     }
 
     /** Returns the newest intent that is known. */

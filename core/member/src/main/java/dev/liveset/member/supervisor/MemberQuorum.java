@@ -4,6 +4,7 @@ import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.step.PoolStatus;
+import dev.liveset.member.lifecycle.StepDown;
 import dev.liveset.member.support.MemberWorld;
 import dev.liveset.observer.Fate;
 import dev.liveset.quorum.LivesetQuorum;
@@ -33,9 +34,11 @@ public final class MemberQuorum implements LivesetQuorum {
 
     private final Supervisor supervisor;
     private final MemberWorld world;
+    private final ProcedureRunner procedures;
     private final Map<Consumer<Boolean>, Watch> watches = new ConcurrentHashMap<>();
 
     public MemberQuorum(Supervisor supervisor, MemberWorld world) {
+        procedures = new ProcedureRunner(supervisor, world, () -> true); // Stepping down does not depend on VMs.
         this.supervisor = supervisor;
         this.world = world;
     }
@@ -119,6 +122,14 @@ public final class MemberQuorum implements LivesetQuorum {
         } else if (!result.isDone()) {
             world.schedule(POLL_NANOS, () -> awaitElection(result, deadlineNanos));
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> stepDown() {
+        if (supervisor.ended().isDone()) {
+            return world.forApplication(CompletableFuture.completedFuture(null));
+        }
+        return world.forApplication(procedures.run(new StepDown(world.nanoTime())));
     }
 
     @Override
