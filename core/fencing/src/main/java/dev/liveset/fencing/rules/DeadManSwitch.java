@@ -108,6 +108,11 @@ public final class DeadManSwitch {
         return deadlineNanos;
     }
 
+    /** Returns whether the deadline still rests only on the evidence of the previous agent. */
+    public boolean isInherited() {
+        return inherited;
+    }
+
     /** Describes the task that is closer to its limit, as evidence for a verdict. */
     public Evidence evidence(long nowNanos) {
         boolean statefile = statefileNanos + statefileLimitNanos <= heartbeatNanos + heartbeatLimitNanos;

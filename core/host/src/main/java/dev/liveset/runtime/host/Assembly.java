@@ -326,7 +326,7 @@ final class Assembly {
 
     private ResetGuard guard() {
         ResetGuard made = new ResetGuard(spec.watchdog(), spec.clock(), machine::nanoTime);
-        if (startOrResume.resumes()) {
+        if (startOrResume.resumes() && !startOrResume.former().isUnwatched) {
             made.resume(
                     startOrResume.former().deadlineNanos, spec.pool().timings().watchdogTimeoutNanos());
         }
@@ -560,6 +560,8 @@ final class Assembly {
             }
             List<Effect> effects = agent.step(nowNanos, event);
             master.update(config.fates());
+            boolean isUnwatched = guard.isShadow() || config.fates().rests();
+            machine.resumeNotes().noteUnwatched(isUnwatched ? config.fates().deadlineNanos() : 0);
             for (int i = 0; i < effects.size() && !hasActed; i++) {
                 hasActed = isAct(effects.get(i));
             }

@@ -32,7 +32,7 @@ record StartOrResume(IncarnationFile.Start start, ResumeRecord former, boolean f
         if (former != null
                 && former.mayResume(self, spec.clock().getAsLong())
                 && incarnations.isLast(process, bootId)
-                && takeUp(spec, former)) {
+                && (former.isUnwatched ? resumesUnwatched(spec) : takeUp(spec, former))) {
             // The record first: if this process dies in between, the next one must not take it for a later agent.
             machine.resumeNotes().begin(files, spec.pool(), bootId, former.incarnation, former);
             return new StartOrResume(incarnations.resume(former.incarnation, process + 1, bootId), former, false);
@@ -59,7 +59,13 @@ record StartOrResume(IncarnationFile.Start start, ResumeRecord former, boolean f
         }
         IncarnationFile.Start start = incarnations.next(machine.wallClockMillis(), bootId);
         machine.resumeNotes().begin(files, spec.pool(), bootId, start.incarnation(), null);
-        return new StartOrResume(start, null, former != null && former.deadlineNanos == 0 && !former.fenced);
+        boolean hadNoWatchdog = former != null && (former.deadlineNanos == 0 || former.isUnwatched);
+        return new StartOrResume(start, null, hadNoWatchdog && !former.fenced);
+    }
+
+    /** Whether the host can do without a watchdog to take over, which only protects VMs. */
+    private static boolean resumesUnwatched(HostSpec spec) {
+        return spec.memoryMib() == 0 && !spec.livesetOnly();
     }
 
     /** Predicts, before the start, whether the host will resume with an unchanged configuration. */

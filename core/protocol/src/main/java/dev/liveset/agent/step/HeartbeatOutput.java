@@ -6,6 +6,7 @@ import dev.liveset.agent.changes.PoolChanges;
 import dev.liveset.agent.watchdog.Lease;
 import dev.liveset.agent.watchdog.OutageForecast;
 import dev.liveset.quorum.membership.RendezvousQuorum;
+import dev.liveset.quorum.membership.Sightings;
 import dev.liveset.recovery.table.VmRecovery;
 import java.util.List;
 
@@ -31,6 +32,11 @@ final class HeartbeatOutput {
     /** The master at the last step, or -1. Always -1 beside xhad. */
     private int master = -1;
 
+    /** Since when this host has been online without knowing a master. */
+    private long vacantSinceNanos = Sightings.NEVER;
+
+    private final long electionNanos;
+
     /** The hosts that must not join, because of the vote in the last section. */
     private long unwelcome;
 
@@ -48,6 +54,7 @@ final class HeartbeatOutput {
         recovery = parts.recovery;
         effects = parts.effects;
         isStrict = parts.config.pool().mode() == PoolConfig.Mode.STRICT;
+        electionNanos = 3 * parts.config.pool().timings().statefileIntervalNanos();
     }
 
     /**
@@ -73,6 +80,11 @@ final class HeartbeatOutput {
             statefile.rush(nowNanos);
         }
         master = isStrict ? quorum.master() : -1;
+        if (master >= 0 || !quorum.online() || vacantSinceNanos == Sightings.NEVER) {
+            vacantSinceNanos = nowNanos;
+        } else if (recovery.takesNoVms() && nowNanos - vacantSinceNanos < electionNanos) {
+            statefile.rush(nowNanos); // The master is all that such a host is for, so planned work is urgent too.
+        }
         statefile.hastenRemoval(nowNanos, quorum);
         statefile.beginWhenDue(nowNanos, quorum.accelerate());
         Effect.WriteSection write = statefile.takeWrite();

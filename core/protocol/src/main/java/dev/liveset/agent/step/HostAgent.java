@@ -170,7 +170,9 @@ public final class HostAgent {
     }
 
     private RuleBranch run(long nowNanos) {
-        arming.rest(recovery.watchdogsRest() || arming.rests() && parts.changes.delaysArming());
+        // An agent that has resumed without a watchdog learns from its manifest whether HA is off.
+        boolean staysUnarmed = arming.rests() && (parts.changes.delaysArming() || !recovery.readyToJoin());
+        arming.rest(recovery.watchdogsRest() || staysUnarmed);
         if (!arming.isSteady()) {
             arming.onReady(recovery.mayLiveOn());
             arming.armAgain(nowNanos, parts.effects);

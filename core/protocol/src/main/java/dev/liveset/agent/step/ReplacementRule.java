@@ -53,11 +53,11 @@ public final class ReplacementRule {
             return null;
         } else if (status == null || !status.online()) {
             return "This host is still joining the pool. Try again when it is online.";
+        } else if (!status.statefileAccess() || status.sr2() || status.phase() != Phase.STARTED) {
+            return FAULT;
         }
-        String fault = fault(status);
-        if (fault != null) {
-            return fault;
-        } else if (note != null && missesHeartbeats(note, others(status))) {
+        long others = HostSet.without(status.liveset() & ~status.excluded(), status.host());
+        if (!HostSet.isSubset(others, status.hbdomain()) || note != null && missesHeartbeats(note, others)) {
             return NETWORK;
         }
         for (Claim claim : status.claims()) {
@@ -68,18 +68,6 @@ public final class ReplacementRule {
             }
         }
         return null;
-    }
-
-    /** Returns the fault that this member knows of and that planned work must wait for, or null. */
-    public static @Nullable String fault(PoolStatus status) {
-        if (!status.statefileAccess() || status.sr2() || status.phase() != Phase.STARTED) {
-            return FAULT;
-        }
-        return HostSet.isSubset(others(status), status.hbdomain()) ? null : NETWORK;
-    }
-
-    private static long others(PoolStatus status) {
-        return HostSet.without(status.liveset() & ~status.excluded(), status.host());
     }
 
     /**
@@ -93,7 +81,8 @@ public final class ReplacementRule {
 
     /** The status shows a dead switch only after the heartbeat timeout. */
     private static boolean missesHeartbeats(ResumeRecord note, long hosts) {
-        for (long rest = note.deadlineNanos == 0 ? HostSet.EMPTY : hosts; rest != 0; rest &= rest - 1) {
+        boolean mayBeResumed = note.deadlineNanos != 0 || note.isUnwatched;
+        for (long rest = mayBeResumed ? hosts : HostSet.EMPTY; rest != 0; rest &= rest - 1) {
             long ageNanos = note.said.sinceHeartbeatMillis[HostSet.lowest(rest)] * 1_000_000L;
             if (ageNanos > MISSED_HEARTBEATS * note.livedBy.heartbeatIntervalNanos()) {
                 return true;

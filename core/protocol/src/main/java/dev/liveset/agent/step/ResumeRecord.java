@@ -16,7 +16,7 @@ public final class ResumeRecord {
     public long incarnation;
     /** How many times this incarnation has been resumed so far. */
     public int successions;
-    /** The watchdog's last deadline on the host's clock, or 0 if the watchdog is not running. */
+    /** The watchdog's last deadline on the host's clock, or 0 if there is none to take over. */
     public long deadlineNanos;
     /**
      * Whether the host has fenced itself. Other hosts may then rely on its reset, so no agent may feed its watchdog
@@ -36,6 +36,12 @@ public final class ResumeRecord {
 
     /** Whether the process ended on purpose, so that the next one could take over. */
     public boolean isHandedOver;
+
+    /**
+     * Whether no watchdog enforced the deadline, as in shadow mode or while HA is off. Only a host without VMs records
+     * such a deadline.
+     */
+    public boolean isUnwatched;
 
     /** The last heartbeat that was sent, without its strings, echoes and hashes. */
     public final HeartbeatMessage said = new HeartbeatMessage();
@@ -69,6 +75,9 @@ public final class ResumeRecord {
      * had not joined yet or HA was being switched on or off. No other host then relies on its reset.
      */
     public boolean mayBeDisarmed(int self) {
+        if (isUnwatched) {
+            return false;
+        }
         return !fenced && (switching || deadlineNanos != 0 && !HostSet.contains(said.currentLiveset, self));
     }
 
@@ -77,6 +86,9 @@ public final class ResumeRecord {
      * reset.
      */
     public boolean awaitsReset(int self, long nowNanos) {
+        if (isUnwatched) {
+            return false;
+        }
         return deadlineNanos != 0 && nowNanos - deadlineNanos < 0 && !mayBeDisarmed(self) && !mayResume(self, nowNanos);
     }
 

@@ -88,6 +88,7 @@ final class StoredShapes {
         added(ResumeRecord.class, "facts", new OutageFacts());
         added(ResumeRecord.class, "hasReadFailed", false);
         added(ResumeRecord.class, "isHandedOver", false);
+        added(ResumeRecord.class, "isUnwatched", false);
         added(Manifest.class, "foreign", List.of());
         added(Manifest.class, "rolledBack", 0L);
         added(Manifest.class, "followed", false);
