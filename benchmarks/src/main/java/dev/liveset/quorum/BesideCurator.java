@@ -24,10 +24,11 @@ public final class BesideCurator {
         HAND_OVER("`handOver()`", true),
         CLOSE("`close()`", true),
         ROLLING_RESTART("Rolling restart, in sum", false),
+        ADMISSION("A fourth host is admitted", false),
+        EJECTION("It leaves, and is ejected", false),
         KILL("Kill", false),
         PAUSE("Pause", false),
-        PARTITION("Partition", false),
-        ADMISSION("A fourth host is admitted", false);
+        PARTITION("Partition", false);
 
         final String label;
         final boolean isRepeated;
@@ -101,6 +102,7 @@ public final class BesideCurator {
                 hadTwo |= service.masterships.hadTwo();
             }
             results.put(event, new Result(seconds, hadTwo));
+            System.err.println(service.name + ": " + event.label + ": " + results.get(event));
         }
         return results;
     }
@@ -140,6 +142,11 @@ public final class BesideCurator {
                 service.awaitMaster(host -> host != master);
                 service.connect(master, true);
                 service.tell(master, "stand-by");
+            }
+            case EJECTION -> {
+                service.tell(HOSTS + 1, "close");
+                service.kill(HOSTS + 1);
+                service.tell(1, "eject");
             }
             case ADMISSION -> {
                 service.start(HOSTS + 1);

@@ -26,7 +26,10 @@ public final class Contender {
 
         void stepDown() throws Exception;
 
-        void admit(String address) throws Exception;
+        /** Any client of ZooKeeper may queue up, so only Liveset has a list of hosts. */
+        default void admit(String address) {}
+
+        default void eject(String address) {}
 
         void handOver() throws Exception;
 
@@ -63,6 +66,11 @@ public final class Contender {
         @Override
         public void admit(String address) {
             member.admit(address).join();
+        }
+
+        @Override
+        public void eject(String address) {
+            member.eject(member.view().join().host(address).orElseThrow().id()).join();
         }
 
         @Override
@@ -114,11 +122,6 @@ public final class Contender {
         }
 
         @Override
-        public void admit(String address) {
-            // Any client may queue up.
-        }
-
-        @Override
         public void handOver() throws IOException {
             close();
         }
@@ -156,6 +159,7 @@ public final class Contender {
                 case "stand-by" -> awaitStandby(election);
                 case "step-down" -> election.stepDown();
                 case "admit" -> election.admit(subnet + 4);
+                case "eject" -> election.eject(subnet + 4);
                 case "hand-over" -> election.handOver();
                 case "close" -> election.close();
                 default -> throw new IllegalArgumentException("there is no command " + command);

@@ -21,7 +21,7 @@ final class Service {
     private record Host(Process process, BlockingQueue<String> answers) {}
 
     final Masterships masterships = new Masterships();
-    private final String name;
+    final String name;
     private final Path directory;
     private final String subnet;
     private final Map<Integer, Host> hosts = new HashMap<>();
