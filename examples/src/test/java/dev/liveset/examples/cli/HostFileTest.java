@@ -10,9 +10,6 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.process.HostCommand;
 import dev.liveset.examples.CommandRun;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,22 +148,19 @@ class HostFileTest {
         assertTrue(complaints.get(0).endsWith("alpha, beta, gamma."), complaints::toString);
     }
 
-    /** Otherwise the running daemon would move its VMs away for a successor that cannot start. */
+    /** Such a file may name another state directory, in which a daemon runs. */
     @ParameterizedTest
-    @ValueSource(strings = {"memory = 1,048,576 MiB", "alert-program = /usr/bin/caf\u00e9", "memroy = 1 GiB"})
-    void shouldNotReplaceARunningDaemonWithOneThatRejectsTheFile(String line) throws IOException {
-        String sound = HostFile.EXAMPLE.replaceAll("(?m)^memory .*\n", "");
-        Path file = Files.writeString(directory.resolve("liveset.conf"), sound + line, StandardCharsets.ISO_8859_1);
-        HostFile.requireUpgradable(file, directory);
+    @ValueSource(strings = {"alert-program = /usr/bin/caf\u00e9", "state-dir = /srv/my\\x20state", "vms = 7"})
+    void shouldRefuseAnUpgradeWithAFileThatCannotBeParsed(String line) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("liveset.conf"), HostFile.EXAMPLE + line, StandardCharsets.ISO_8859_1);
 
-        try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            daemon.bind(UnixDomainSocketAddress.of(directory.resolve("control.sock")));
-            String refusal = assertThrows(LivesetException.class, () -> HostFile.requireUpgradable(file, directory))
-                    .getMessage();
-            assertTrue(refusal.startsWith(file + ", line " + (sound.lines().count() + 1)), refusal);
+        String refusal = assertThrows(LivesetException.class, () -> HostFile.requireUpgradable(file, directory))
+                .getMessage();
 
-            HostFile.requireUpgradable(file(sound + "memory = 1 TiB"), directory);
-            HostFile.requireUpgradable(directory.resolve("missing.conf"), directory);
-        }
+        assertTrue(
+                refusal.startsWith(file + ", line " + (HostFile.EXAMPLE.lines().count() + 1)), refusal);
+        HostFile.requireUpgradable(file(HostFile.EXAMPLE), directory);
+        HostFile.requireUpgradable(directory.resolve("missing.conf"), directory);
     }
 }
