@@ -74,7 +74,6 @@ final class EveryCall {
                 "pool waiting",
                 "progress",
                 "events",
-                "vm id vm1",
                 "host plan-maintenance h2 h3",
                 "host name",
                 "host names",

@@ -60,19 +60,28 @@ public final class RollingUpdate {
 
     /** Goes ahead although the pool misses its failure target during a maintenance. */
     public RollingUpdate anyway() {
-        options.anyway = true;
+        options.maintenance = options.maintenance.withAnyway(true);
         return this;
     }
 
     /** <b>Cuts the power</b> of a guest that must stop, and is paused or does not shut down in time. */
     public RollingUpdate force() {
-        options.force = true;
+        options.maintenance = options.maintenance.withForce(true);
         return this;
     }
 
     /** Reboots no host. */
     public RollingUpdate withoutReboot() {
         options.reboots = false;
+        return this;
+    }
+
+    /**
+     * Lets a pool without live migration shut its VMs down and start them on other hosts, perhaps several times.
+     * Otherwise the update refuses, unless each such VM has the setting {@code maintenance=restart}.
+     */
+    public RollingUpdate allowRestarts() {
+        options.allowsRestarts = true;
         return this;
     }
 

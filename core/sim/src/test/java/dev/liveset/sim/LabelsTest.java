@@ -11,6 +11,7 @@ import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.member.HostView;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -293,11 +294,12 @@ class LabelsTest {
         UUID leaver =
                 all.stream().filter(vm -> hostOf(vm).equals("h3")).findFirst().orElseThrow();
 
-        assertRefused("lacks 1 gpu", operations().beginMaintenanceAnyway(host("h3")));
+        assertRefused(
+                "lacks 1 gpu", operations().beginMaintenance(host("h3"), MaintenanceOptions.NONE.withAnyway(true)));
         assertEquals(List.of(), pool.await(operations().planRebalance()).moves());
 
         done(operations().setHostResource(host("h2"), "gpu", 2));
-        done(operations().beginMaintenanceAnyway(host("h3")));
+        done(operations().beginMaintenance(host("h3"), MaintenanceOptions.NONE.withAnyway(true)));
         done(operations().awaitMaintenance(host("h3")));
         assertEquals("h2", hostOf(leaver));
     }
@@ -324,7 +326,7 @@ class LabelsTest {
         assertRefused("all are taken", operations().protect(spec(vm -> vm)));
         Set<UUID> onH3 = pool.host("h3").runningVms();
 
-        done(operations().beginMaintenanceAnyway(host("h3")));
+        done(operations().beginMaintenance(host("h3"), MaintenanceOptions.NONE.withAnyway(true)));
         done(operations().awaitMaintenance(host("h3")));
         pool.play("0 restart-agent h1 for 0.5").run(Duration.ofSeconds(20));
         done(operations().endMaintenance(host("h3")));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.MaintenancePlan.Action;
 import dev.liveset.member.Problem;
@@ -124,7 +125,7 @@ class MaintenancePlanTest extends PoolFixture {
         assertEquals(Reason.BREAKS_FAILOVER_PLAN, plan("h2").verdict().reason());
         assertEquals(
                 Status.DONE,
-                pool.await(operations().planMaintenance(List.of(host("h2")), true, false))
+                pool.await(operations().planMaintenance(List.of(host("h2")), MaintenanceOptions.NONE.withAnyway(true)))
                         .get(0)
                         .verdict()
                         .status());

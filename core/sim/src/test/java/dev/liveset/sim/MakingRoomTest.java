@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.Member;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ class MakingRoomTest extends PoolFixture {
     void shouldMakeRoomAtOnceDespite(String obstacle) {
         fragment(obstacle.equals("a maintenance") ? 4 : 3);
         if (obstacle.equals("a maintenance")) {
-            done(operations().beginMaintenanceAnyway(host("h4")));
+            done(operations().beginMaintenance(host("h4"), MaintenanceOptions.NONE.withAnyway(true)));
             done(operations().awaitMaintenance(host("h4")));
         } else if (obstacle.equals("an anti-affinity rule")) {
             List.of("b", "d")

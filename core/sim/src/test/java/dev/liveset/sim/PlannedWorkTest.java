@@ -11,6 +11,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.Reason;
 import dev.liveset.TimingPresets;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
@@ -47,12 +48,12 @@ class PlannedWorkTest extends PoolFixture {
     @Test
     void shouldOnlyWarnAboutATargetThatNobodyHasChosen() {
         beginHalfFull();
-        List<String> warnings = new ArrayList<>();
 
-        pool.await(pool.member("h2").enterMaintenance(host("h3"), false, warnings::add));
+        CommandResult result = pool.await(
+                        pool.member("h2").operations().enterMaintenance(host("h3"), MaintenanceOptions.NONE))
+                .orThrow();
 
-        assertEquals(1, warnings.size());
-        assertTrue(warnings.get(0).startsWith("Until h3 is back, the pool is unprotected"), warnings::toString);
+        assertTrue(result.sentence().startsWith("Until h3 is back, the pool is unprotected"), result::sentence);
     }
 
     @ParameterizedTest
@@ -64,7 +65,7 @@ class PlannedWorkTest extends PoolFixture {
         assertTrue(
                 pool.await(operations.beginMaintenance(host("h3"))).sentence().contains("maintenance anyway"));
 
-        done(operations.beginMaintenanceAnyway(host("h3")));
+        done(operations.beginMaintenance(host("h3"), MaintenanceOptions.NONE.withAnyway(true)));
         done(operations.awaitMaintenance(host("h3")));
         bringBack("h3");
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Reason;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.recovery.CommandResult;
@@ -226,7 +227,7 @@ class StubbornGuestTest extends PoolFixture {
                 pass(10);
                 done(operations().poolOn());
             }
-            default -> done(operations().forceMaintenance(host("h2"), false));
+            default -> done(operations().beginMaintenance(host("h2"), MaintenanceOptions.NONE.withForce(true)));
         }
         pass(30);
 
@@ -270,7 +271,7 @@ class StubbornGuestTest extends PoolFixture {
         assertEquals(1, requests);
         assertKeptPower(pool.await(operations().awaitMaintenance(host("h2"))).sentence());
 
-        done(operations().forceMaintenance(host("h2"), false));
+        done(operations().beginMaintenance(host("h2"), MaintenanceOptions.NONE.withForce(true)));
         done(operations().awaitMaintenance(host("h2")));
         assertEquals(List.of(way.equals("stop"), 1), List.of(at("db").isEmpty(), powerCuts));
     }
@@ -299,7 +300,7 @@ class StubbornGuestTest extends PoolFixture {
         pass(5);
         assertKeptPower(pool.await(operations().beginMaintenance(host("h2"))).sentence());
 
-        done(operations().forceMaintenance(host("h2"), false));
+        done(operations().beginMaintenance(host("h2"), MaintenanceOptions.NONE.withForce(true)));
         done(operations().awaitMaintenance(host("h2")));
         assertNotEquals("h2", at("db"));
     }

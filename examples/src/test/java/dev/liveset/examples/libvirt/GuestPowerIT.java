@@ -77,7 +77,7 @@ class GuestPowerIT extends OperatorStory {
 
     /** Returns the host whose hook lets the stopped VM be restored. */
     private String awaitHome(String vm) throws Exception {
-        String test = "ls /run/libvirt/liveset | grep -c " + order("vm id " + vm) + ".home || true";
+        String test = "ls /run/libvirt/liveset | grep -c " + order("vm get " + vm + " uuid") + ".home || true";
         await(vm + " has a home", () -> (pair.type("h1", test) + pair.type("h2", test)).contains("1"));
         return pair.type("h1", test).contains("1") ? "h1" : "h2";
     }

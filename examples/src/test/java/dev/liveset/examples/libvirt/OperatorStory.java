@@ -78,7 +78,7 @@ abstract class OperatorStory {
 
     /** Returns one of the VM's shared files. */
     Path shared(String vm, String ending) {
-        return pair.definitions().resolve(order("vm id " + vm) + ending);
+        return pair.definitions().resolve(order("vm get " + vm + " uuid") + ending);
     }
 
     static String drive(String device, Object file, String target) {

@@ -40,7 +40,8 @@ class SafeDefaultsIT extends OperatorStory {
                 () -> Files.readString(shared("db", ".xml")).contains("s3same42"));
         save("db");
         await("it has it again", () -> Files.readString(shared("db", ".xml")).contains("s3same42"));
-        assertHas(pair.attempt("h2", "virsh create domains/" + order("vm id db") + ".xml"), "protected by Liveset");
+        assertHas(
+                pair.attempt("h2", "virsh create domains/" + order("vm get db uuid") + ".xml"), "protected by Liveset");
 
         stop("db");
         start("db", "h2");

@@ -36,7 +36,7 @@ class TrueJournalIT extends OperatorStory {
 
     private void play(String vm, int migrations, int crashes) throws Exception {
         protect(vm);
-        UUID id = UUID.fromString(order("vm id " + vm).strip());
+        UUID id = UUID.fromString(order("vm get " + vm + " uuid").strip());
         List<String> expected = new ArrayList<>(List.of("VM_STARTED on h1"));
         Random random = new Random(1);
         String host = "h1";

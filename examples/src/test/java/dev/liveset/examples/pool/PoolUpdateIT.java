@@ -136,7 +136,7 @@ class PoolUpdateIT {
                 "liveset status --state-dir alpha", text -> text.matches("(?s).*3 of 3 hosts online, master [abg].*"));
         order("ha on");
         order("ha return-vms yes");
-        order("vm add web 64MiB");
+        order("vm add web 64MiB maintenance=restart");
         order("--wait vm start web beta");
         order("vm add pinned 64MiB hosts=alpha maintenance=stop");
         order("--wait vm start pinned alpha");

@@ -10,6 +10,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.recovery.Hypervisor;
@@ -240,7 +241,9 @@ class MirrorServerTest {
     }
 
     private static void empty(Host host, PoolOperations pool) throws Exception {
-        pool.beginMaintenanceAnyway(host.machine.id).get().orThrow();
+        pool.beginMaintenance(host.machine.id, MaintenanceOptions.NONE.withAnyway(true))
+                .get()
+                .orThrow();
         pool.awaitMaintenance(host.machine.id).get().orThrow();
     }
 

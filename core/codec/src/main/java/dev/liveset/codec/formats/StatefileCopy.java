@@ -95,7 +95,7 @@ public final class StatefileCopy {
     /** For each member, the hosts that its section listed as excluded when it was last read. */
     private final long[] listed = new long[HostSet.MAX_HOSTS];
 
-    private int maxVms;
+    private volatile int maxVms;
     private boolean isCompact = true;
     private long cycles;
 
@@ -136,7 +136,10 @@ public final class StatefileCopy {
             int member = HostSet.lowest(rest);
             listed[member] = snapshot.status[member].usable() ? snapshot.section[member].excludedHosts : listed[member];
         }
-        maxVms = Math.max(maxVms, regions.knownMaxVms());
+        int known = regions.knownMaxVms();
+        if (known > maxVms) {
+            maxVms = known;
+        }
         isCompact &= regions.knownGeometry() == null || regions.knownGeometry().isCompact();
         boolean retries = ++cycles % RETRY_CYCLES == 0;
         collect();

@@ -106,6 +106,11 @@ public final class HostRequests {
     /**
      * @param request requests a configuration change, and is given the command's id
      */
+    /** Returns how many VMs the statefile had room for when this agent last read it, or 0 if it never has. */
+    public int lastMaxVms() {
+        return changes == null ? 0 : changes.lastMaxVms();
+    }
+
     private CompletableFuture<CommandResult> change(ObjLongConsumer<ChangeRunner> request) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);

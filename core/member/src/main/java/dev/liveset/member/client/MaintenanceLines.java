@@ -20,6 +20,7 @@ final class MaintenanceLines {
                             .with("action", step.action())
                             .with("to", step.destination().orElse(null))
                             .unless("", "why", step.why())
+                            .flag("restarts", step.restarts())
                             .build()));
             lines.add(ValueText.with(Line.of("plan").with("host", plan.host()), plan.verdict())
                     .build());
@@ -32,11 +33,13 @@ final class MaintenanceLines {
         List<Step> steps = new ArrayList<>();
         for (Line line : lines) {
             if (line.kind().equals("step")) {
+                Action action = line.constant("action", Action.class, Action.WAIT);
                 steps.add(new Step(
                         line.id("vm"),
-                        line.constant("action", Action.class, Action.WAIT),
+                        action,
                         line.has("to") ? line.id("to") : null,
-                        line.text("why")));
+                        line.text("why"),
+                        action == Action.RESTART || line.flag("restarts")));
             } else if (line.kind().equals("plan")) {
 
                 plans.add(new MaintenancePlan(line.id("host"), ValueText.result(line), steps));

@@ -56,6 +56,7 @@ public final class ViewText {
                 .flag("liveset-only", pool.isLivesetOnly())
                 .flag("ha", pool.haEnabled())
                 .flag("off", pool.isOff())
+                .unless("", "statefile-at", pool.statefile())
                 .with("tolerate", pool.failuresToTolerate())
                 .unless(UpdateNote.NONE.text(), "update", pool.update().text())
                 .unless(-1, "tolerated", view.failuresTolerated().orElse(-1))
@@ -235,7 +236,8 @@ public final class ViewText {
                 pool.flag("ha"),
                 pool.flag("off"),
                 pool.integer("tolerate", 0),
-                UpdateNote.parse(pool.text("update")).orElse(UpdateNote.NONE));
+                UpdateNote.parse(pool.text("update")).orElse(UpdateNote.NONE),
+                pool.text("statefile-at"));
         Received explanations = new Received(
                 new Lazy<>(() -> config(facts.name(), hosts)),
                 pool.pairs("setting"),

@@ -1,5 +1,6 @@
 package dev.liveset.member.commands;
 
+import dev.liveset.HostSet;
 import dev.liveset.Reason;
 import dev.liveset.Timings;
 import dev.liveset.VmId;
@@ -26,6 +27,7 @@ import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.StopProof;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,8 +40,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Waits for one step of a rolling update, by looking at the pool's views. It gives no command. */
+/** Waits until a host has left the pool or is back, by looking at the pool's views. It gives no command. */
 final class HostWait {
     private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -93,7 +96,16 @@ final class HostWait {
     }
 
     CompletableFuture<CommandResult> untilOut() {
-        look(this::whyNotOut, view -> CommandResult.OK);
+        return untilGone(view -> whyNotEmpty(view, false, LONG).or(() -> whyLostVmsAreDown(view)));
+    }
+
+    /** For the caller that has just given the command. It learns soon that the VMs are another scheduler's to move. */
+    CompletableFuture<CommandResult> untilEmpty(boolean forReboot) {
+        return untilGone(view -> whyNotEmpty(view, forReboot, MOMENT.multipliedBy(2)));
+    }
+
+    private CompletableFuture<CommandResult> untilGone(Function<SeenPool, Optional<Lack>> judge) {
+        look(view -> isOwnAndOut() ? Optional.empty() : judge.apply(view), view -> CommandResult.OK);
         // The others hear a host's goodbye before its last write, which the power must not cut off.
         Timings timings = current.config().timings();
         return result.thenCompose(out -> new Tasks(world)
@@ -139,44 +151,88 @@ final class HostWait {
                 || now - firstNanos.computeIfAbsent(lack.what, any -> now) >= LONG.toNanos();
     }
 
-    private Optional<Lack> whyNotOut(SeenPool view) {
-        if (id.equals(current.id()) && current.state() == MemberState.IN_MAINTENANCE) {
-            return Optional.empty();
-        }
+    private boolean isOwnAndOut() {
+        return id.equals(current.id()) && current.state() == MemberState.IN_MAINTENANCE;
+    }
+
+    /** @param forScheduler how long the application's scheduler gets to empty the host */
+    private Optional<Lack> whyNotEmpty(SeenPool view, boolean forReboot, Duration forScheduler) {
         if (view.isStale()) {
             return lack(view.whyStale().orElseThrow(), LONG);
         }
         PoolPicture picture = view.picture();
-        if (!picture.intent().isInMaintenance(host)) {
+        if (forReboot && picture.isIn(host) && !picture.isOff(host)) {
+            return lack("Another command has brought " + name + " back in the meantime.", MOMENT);
+        } else if (!forReboot && !picture.intent().isInMaintenance(host)) {
             return lack(name + " is not going into maintenance. Begin its maintenance first.", MOMENT);
         }
         List<VmRecord> left = picture.vms().stream()
                 .filter(vm -> vm.host() == host)
                 .map(PoolPicture.Vm::record)
                 .toList();
-        if (left.isEmpty()) {
-            return picture.isIn(host) || picture.isSuspended(host) || picture.manifest(host) == null
-                    ? lack(
-                            name + " has not left the pool yet. Check the pool's problems.",
-                            picture.isIn(host) ? LONG : MOMENT)
-                    : whyLostVmsAreDown(view);
+        if (!picture.isIn(host)) {
+            return whyVmsMayRun(picture, left)
+                    .flatMap(why -> lack(
+                            name + " " + why + ", so VMs may be running there"
+                                    + (left.isEmpty() ? "" : ": " + names(left))
+                                    + ". Start Liveset there, or confirm that the host is off. Then repeat this command.",
+                            MOMENT));
+        } else if (!current.host().managesVms()) {
+            return lack(
+                    name + " is still in the pool. It leaves when its VMs have been moved or stopped.", forScheduler);
+        } else if (left.isEmpty()) {
+            return lack(name + " has not left the pool yet. Check the pool's problems.", LONG);
         }
         SeenHost shown = view.hostAt(host).orElseThrow();
         MoveReasons reasons = new MoveReasons(view);
-        boolean isStuck = !picture.isIn(host)
-                || shown.seenVms().stream().anyMatch(SeenVm::staysUp)
-                || left.stream().allMatch(vm -> vm.hold().isStuck())
-                        && shown.seenVms().stream().anyMatch(reasons::isInTheWay);
         return Optional.of(new Lack(
                 "These VMs have not left " + name + ": " + names(left) + ".",
-                isStuck ? MOMENT : LONG,
+                !forReboot && isStuck(shown, left, reasons) ? MOMENT : LONG,
                 () -> MoveReasons.explain(reasons.on(shown)) + Refusal.IN_EFFECT));
+    }
+
+    private static boolean isStuck(SeenHost shown, List<VmRecord> left, MoveReasons reasons) {
+        if (shown.seenVms().stream().anyMatch(SeenVm::staysUp)) {
+            return true;
+        }
+        return left.stream().allMatch(vm -> vm.hold().isStuck())
+                && shown.seenVms().stream().anyMatch(reasons::isInTheWay);
+    }
+
+    /** A host that is out may still run VMs, unless it has left without any, was reset, or is confirmed off. */
+    private Optional<String> whyVmsMayRun(PoolPicture picture, List<VmRecord> left) {
+        Manifest last = picture.manifest(host);
+        if (left.isEmpty() && isKnownToBeEmpty(picture, last)) {
+            return Optional.empty();
+        } else if (last == null) {
+            return Optional.of("is offline, but its record on the statefile cannot be read");
+        } else if (last.armed()) {
+            return Optional.of("has started again, but has not joined");
+        }
+        return Optional.of(last.isSuspended() ? "is suspended" : "is offline, but had no armed watchdog");
+    }
+
+    /** @param last the host's manifest, which names none of the pool's VMs; null if it cannot be read */
+    private boolean isKnownToBeEmpty(PoolPicture picture, Manifest last) {
+        long incarnation = last == null ? 0 : last.incarnation();
+        if (current.host().fate(id).isFenced()
+                || StopProof.isConfirmed(picture.table().confirmedDead(), host, incarnation)) {
+            return true;
+        } else if (last == null) {
+            return false;
+        }
+        // A manifest does not name the VMs of another scheduler.
+        boolean hasLeftCleanly =
+                !last.isSuspended() && HostSet.contains(picture.status().excluded(), host);
+        return current.host().managesVms() || last.armed() || incarnation == 0 || hasLeftCleanly;
     }
 
     /** A host that has failed is empty too. Its last record still claims the VMs that went down with it. */
     private Optional<Lack> whyLostVmsAreDown(SeenPool view) {
-        Set<VmId> claimed =
-                view.picture().manifest(host).claims().stream().map(Claim::vm).collect(Collectors.toSet());
+        Set<VmId> claimed = Stream.ofNullable(view.picture().manifest(host))
+                .flatMap(last -> last.claims().stream())
+                .map(Claim::vm)
+                .collect(Collectors.toSet());
         List<SeenVm> down = view.seenVms().stream()
                 .filter(vm -> vm.shouldRun() && !vm.isUp())
                 .filter(vm -> claimed.contains(vm.record().vm())

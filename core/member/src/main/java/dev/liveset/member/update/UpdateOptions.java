@@ -1,5 +1,6 @@
 package dev.liveset.member.update;
 
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.RollingUpdate;
 import dev.liveset.member.UpdatePlan;
 import dev.liveset.member.UpdateProgress;
@@ -11,10 +12,10 @@ import java.util.function.Consumer;
 public final class UpdateOptions {
     public List<UUID> hosts = List.of();
     public int nameHash;
-    public boolean anyway;
-    public boolean force;
+    public MaintenanceOptions maintenance = MaintenanceOptions.NONE;
     public boolean reboots = true;
     public boolean stopsOtherGuests;
+    public boolean allowsRestarts;
     public Consumer<UpdatePlan> onPlan = plan -> {};
     public Consumer<UpdateProgress> onProgress = progress -> {};
 

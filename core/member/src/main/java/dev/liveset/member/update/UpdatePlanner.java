@@ -160,15 +160,20 @@ public final class UpdatePlanner {
     }
 
     private List<MaintenancePlan> maintenances(List<SeenHost> hosts) throws InterruptedException {
-        List<MaintenancePlan> plans = calls.question(
-                () -> calls.pool.operations().planMaintenance(ids(hosts), options.anyway, options.force));
-        Optional<MaintenancePlan> blocked = plans.stream()
-                .filter(plan -> plan.verdict().status() != CommandResult.Status.DONE)
+        List<MaintenancePlan> plans =
+                calls.question(() -> calls.pool.operations().planMaintenance(ids(hosts), options.maintenance));
+        List<MaintenancePlan> emptied = plans.stream()
                 .filter(plan -> !onlyReturns(UpdateCalls.host(plan.host(), view)))
+                .toList();
+        Optional<MaintenancePlan> blocked = emptied.stream()
+                .filter(plan -> plan.verdict().status() != CommandResult.Status.DONE)
                 .findFirst();
         blocked.ifPresent(
                 plan -> refusals.add(UpdateCalls.host(plan.host(), view).name() + " cannot go into maintenance. "
                         + plan.verdict().sentence()));
+        if (!options.allowsRestarts) {
+            GuestRestarts.objection(emptied, view).ifPresent(refusals::add);
+        }
         return plans;
     }
 }

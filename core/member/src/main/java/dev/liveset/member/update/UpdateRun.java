@@ -7,9 +7,9 @@ import dev.liveset.HostSet;
 import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.member.HostView;
+import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.Member;
 import dev.liveset.member.Patcher;
-import dev.liveset.member.PoolOperations;
 import dev.liveset.member.RollingUpdate;
 import dev.liveset.member.UpdatePlan;
 import dev.liveset.member.UpdateProgress;
@@ -63,6 +63,8 @@ public final class UpdateRun {
 
     private boolean isOut;
     private boolean hasTouchedAny;
+    /** Whether a VM that has come since the plan could be restarted without permission. */
+    private boolean checksRestarts;
 
     /** See {@link UpdateNote#incarnation}. */
     private long lastIncarnation;
@@ -127,6 +129,7 @@ public final class UpdateRun {
         UpdatePlan plan = new UpdatePlanner(calls, patcher, options).plan();
         planned = (SeenPool) plan.view();
         left.addAll(plan.hosts());
+        checksRestarts = !options.allowsRestarts && !GuestRestarts.areRuledOut(plan.maintenances());
         options.onPlan.accept(plan);
         if (!plan.refusals().isEmpty()) {
             return stop(String.join("\n", plan.refusals()));
@@ -235,6 +238,11 @@ public final class UpdateRun {
         if (options.reboots) {
             requireNoOtherGuests(view, ask(() -> patcher.runningGuests(host)));
         }
+        if (checksRestarts && !view.isStale() && !host.seenVms().isEmpty()) {
+            List<MaintenancePlan> plans = calls.question(
+                    () -> calls.pool.operations().planMaintenance(List.of(host.id()), options.maintenance));
+            require(GuestRestarts.objection(plans, view));
+        }
         boolean wasOut = isOut;
         lastIncarnation = calls.isOwn(host.id()) ? calls.pool.fate(host.id()).incarnation() : 0;
         try {
@@ -267,11 +275,7 @@ public final class UpdateRun {
     }
 
     private CompletableFuture<CommandResult> beginMaintenance() {
-        PoolOperations pool = calls.pool.operations();
-        if (options.force) {
-            return pool.forceMaintenance(host.id(), options.anyway);
-        }
-        return options.anyway ? pool.beginMaintenanceAnyway(host.id()) : pool.beginMaintenance(host.id());
+        return calls.pool.operations().beginMaintenance(host.id(), options.maintenance);
     }
 
     private void endMaintenance() throws InterruptedException {

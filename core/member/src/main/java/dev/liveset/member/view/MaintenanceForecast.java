@@ -13,6 +13,7 @@ import dev.liveset.failover.targets.Homecoming;
 import dev.liveset.failover.targets.HostDrain;
 import dev.liveset.failover.targets.Placing;
 import dev.liveset.failover.targets.Targets;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.MaintenancePlan.Action;
 import dev.liveset.member.MaintenancePlan.Step;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /**
  * Plays maintenances on a copy of a view's layout, with the master's own rules: {@link Evacuee}, {@link DrainCheck} and
@@ -94,7 +96,7 @@ public final class MaintenanceForecast {
     }
 
     /** Plans each host in turn. One that cannot be emptied is left as it is. */
-    public static List<MaintenancePlan> of(SeenPool view, List<Integer> hosts, boolean anyway, boolean force) {
+    public static List<MaintenancePlan> of(SeenPool view, List<Integer> hosts, MaintenanceOptions options) {
         if (view.isStale() || !view.picture().hasDisk() || !view.picture().isSettled()) {
             throw LivesetException.refused(
                     Reason.BUSY,
@@ -103,8 +105,8 @@ public final class MaintenanceForecast {
                     null);
         }
         MaintenanceForecast forecast = new MaintenanceForecast(view);
-        forecast.forced = force ? hosts : List.of();
-        return forecast.inTurn(hosts, anyway);
+        forecast.forced = options.force() ? hosts : List.of();
+        return forecast.inTurn(hosts, options.anyway());
     }
 
     private List<MaintenancePlan> inTurn(List<Integer> hosts, boolean anyway) {
@@ -267,7 +269,8 @@ public final class MaintenanceForecast {
                 case RESTART -> "restarts on " + picture.name(to);
                 default -> "migrates to " + picture.name(to);
             };
-            return step(vm, Action.WAIT, to, evacuee.mobility().busyWith() + "; after that, it " + next);
+            String why = evacuee.mobility().busyWith() + "; after that, it " + next;
+            return new Step(vm.id(), Action.WAIT, idOf(to), why, action == Action.RESTART);
         }
         String why = switch (action) {
             case STOP ->
@@ -288,8 +291,11 @@ public final class MaintenanceForecast {
     }
 
     private Step step(SeenVm vm, Action action, int to, String why) {
-        return new Step(
-                vm.id(), action, to == NOWHERE ? null : picture.pool().idOf(to).uuid(), why);
+        return new Step(vm.id(), action, idOf(to), why, action == Action.RESTART);
+    }
+
+    private UUID idOf(int host) {
+        return host == NOWHERE ? null : picture.pool().idOf(host).uuid();
     }
 
     /** A VM that is stopped keeps its place, because it starts there before the next host's turn. */

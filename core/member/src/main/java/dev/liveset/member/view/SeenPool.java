@@ -31,6 +31,7 @@ public final class SeenPool extends PoolView {
      * What a view says about the pool as a whole.
      *
      * @param whyStale empty for a current view
+     * @param statefile empty unless the pool has moved it
      */
     public record Facts(
             String name,
@@ -44,7 +45,8 @@ public final class SeenPool extends PoolView {
             boolean haEnabled,
             boolean isOff,
             int failuresToTolerate,
-            UpdateNote update) {
+            UpdateNote update,
+            String statefile) {
 
         private static Facts of(UUID observer, PoolPicture picture, long timeMillis, String whyStale) {
             if (picture == null) {
@@ -60,7 +62,8 @@ public final class SeenPool extends PoolView {
                         false,
                         false,
                         0,
-                        UpdateNote.NONE);
+                        UpdateNote.NONE,
+                        "");
             }
             UpdateNote note = UpdateNote.in(picture.table().poolAttributes());
             Manifest atWork = picture.hosts().contains(note.host()) ? picture.manifest(note.host()) : null;
@@ -76,7 +79,8 @@ public final class SeenPool extends PoolView {
                     picture.table().haEnabled(),
                     picture.intent().poolOff(),
                     picture.table().hostFailuresToTolerate(),
-                    note.asOf(timeMillis, atWork == null ? 0 : atWork.incarnation()));
+                    note.asOf(timeMillis, atWork == null ? 0 : atWork.incarnation()),
+                    picture.pool().edition().statefile().disk());
         }
     }
 
@@ -214,6 +218,11 @@ public final class SeenPool extends PoolView {
     @Override
     public Optional<VmView> vm(UUID id) {
         return seenVm(id).map(VmView.class::cast);
+    }
+
+    @Override
+    public Optional<String> statefile() {
+        return Optional.of(facts.statefile).filter(location -> !location.isEmpty());
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.liveset.codec.StatefileCodec;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.MaintenancePlan;
 import dev.liveset.member.Member;
 import dev.liveset.member.Pool;
@@ -324,7 +325,7 @@ class PoolContractTest {
         operations.start(id, second.id).done().join().orThrow();
 
         List<MaintenancePlan> plans = operations
-                .planMaintenance(List.of(second.id, first.id), true, false)
+                .planMaintenance(List.of(second.id, first.id), MaintenanceOptions.NONE.withAnyway(true))
                 .join();
 
         assertEquals(
@@ -346,7 +347,10 @@ class PoolContractTest {
     @EnumSource
     void shouldWaitUntilAHostIsEmptyAndUntilItIsBack(Kind kind) {
         PoolOperations operations = pool(kind).operations();
-        operations.beginMaintenanceAnyway(second.id).join().orThrow();
+        operations
+                .beginMaintenance(second.id, MaintenanceOptions.NONE.withAnyway(true))
+                .join()
+                .orThrow();
 
         operations.awaitMaintenance(second.id).join().orThrow();
         assertFalse(second.armed);

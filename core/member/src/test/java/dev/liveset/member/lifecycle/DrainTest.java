@@ -10,6 +10,7 @@ import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolStatus;
 import dev.liveset.agent.step.PoolStatusBuilder;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmSpec;
@@ -52,7 +53,7 @@ class DrainTest {
                 .claims(claims)
                 .build();
         Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, null, false);
-        Drain drain = new Drain(0, Drain.SELF, true, -1);
+        Drain drain = new Drain(0, true, MaintenanceOptions.NONE, -1);
         return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
     }
 

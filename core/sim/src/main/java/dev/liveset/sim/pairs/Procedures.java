@@ -1,8 +1,10 @@
 package dev.liveset.sim.pairs;
 
 import dev.liveset.PoolConfig;
+import dev.liveset.Reason;
 import dev.liveset.StatefilePlace;
 import dev.liveset.VmId;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.support.MemberAccess;
@@ -207,9 +209,15 @@ final class Procedures {
             return takeOut(
                     host,
                     Absence.MAINTENANCE,
-                    member -> answers.follow(
-                            member.enterMaintenance(id(host), anyway, warning -> {}), leaving("maintenance", host)));
+                    member -> answers.follow(enterMaintenance(member, host, anyway), leaving("maintenance", host)));
         });
+    }
+
+    /** The goal is that the host is out, wherever its VMs are by then. */
+    private CompletableFuture<CommandResult> enterMaintenance(Member member, SimHost host, boolean anyway) {
+        return member.operations()
+                .enterMaintenance(id(host), MaintenanceOptions.NONE.withAnyway(anyway))
+                .thenApply(result -> result.reason() == Reason.VMS_NOT_BACK ? CommandResult.OK : result);
     }
 
     /** Only the host itself can end an absence that began without a master. */

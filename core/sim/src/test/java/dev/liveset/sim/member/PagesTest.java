@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.TimingPresets;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.Problem;
 import dev.liveset.member.Problem.Code;
 import dev.liveset.sim.TestHost;
@@ -35,7 +36,7 @@ class PagesTest extends ShippedPool {
     }
 
     private void maintain(String host) {
-        done(operations().beginMaintenanceAnyway(id(host)));
+        done(operations().beginMaintenance(id(host), MaintenanceOptions.NONE.withAnyway(true)));
         done(operations().awaitMaintenance(id(host)));
     }
 
@@ -315,7 +316,7 @@ class PagesTest extends ShippedPool {
         pool.play("power-off h3");
         pass(60);
         assertTrue(pages().contains(Code.OVERCOMMITTED), pages()::toString);
-        done(operations().beginMaintenanceAnyway(id("h3")));
+        done(operations().beginMaintenance(id("h3"), MaintenanceOptions.NONE.withAnyway(true)));
         pass(30);
 
         List<Code> ended = alerts(JournalEvent.Type.PROBLEM_ENDED).stream()

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.MemberState;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -495,7 +496,7 @@ class ReasonsTest extends ShippedPool {
             pool.await(pool.member("h4").view());
             done(operations().start(db, id("h2")).written());
             pool.runUntil(() -> pool.hostOf(db).isPresent());
-            var emptied = operations().beginMaintenanceAnyway(id("h2"));
+            var emptied = operations().beginMaintenance(id("h2"), MaintenanceOptions.NONE.withAnyway(true));
             pool.run(Duration.ofMillis(40L * round));
 
             VmView seen = pool.await(pool.member("h4").view()).vm(db).orElseThrow();

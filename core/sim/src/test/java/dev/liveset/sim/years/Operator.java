@@ -2,6 +2,7 @@ package dev.liveset.sim.years;
 
 import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
@@ -153,7 +154,7 @@ final class Operator {
         must(
                 "host maintenance",
                 site.has(Fact.TARGET_CHOSEN)
-                        ? operations().beginMaintenanceAnyway(host.id())
+                        ? operations().beginMaintenance(host.id(), MaintenanceOptions.NONE.withAnyway(true))
                         : operations().beginMaintenance(host.id()));
         must("host maintenance", operations().awaitMaintenance(host.id()));
     }

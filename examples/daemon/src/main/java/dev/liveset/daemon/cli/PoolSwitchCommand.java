@@ -1,10 +1,12 @@
 package dev.liveset.daemon.cli;
 
+import dev.liveset.daemon.control.LocalPool;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.setup.PoolCreateCommand;
 import dev.liveset.daemon.setup.PoolJoinCommand;
 import dev.liveset.daemon.setup.PoolReaddressCommand;
 import dev.liveset.daemon.setup.PoolTokenCommand;
+import dev.liveset.member.HostView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +77,9 @@ public final class PoolSwitchCommand implements Callable<Integer> {
 
     /** After the {@code pool off} of an older version, only the host on which it was typed knows what ran. */
     private int askTheOthers() throws IOException, InterruptedException {
-        List<String> others =
-                new ArrayList<>(host.answer("host", "names").lines().toList());
-        others.remove(host.answer("host", "name"));
+        List<String> others = LocalPool.others(host.pool().onlineView()).stream()
+                .map(HostView::name)
+                .toList();
         List<String> failed = new ArrayList<>();
         for (String name : others) {
             Reply reply = remote.runOn(name, host.withOptions(List.of("pool", "on")));

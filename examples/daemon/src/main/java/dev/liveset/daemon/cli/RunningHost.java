@@ -6,14 +6,17 @@ import dev.liveset.TimingPresets;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.control.ControlClient;
+import dev.liveset.daemon.control.LocalPool;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.daemon.status.Reports;
 import dev.liveset.daemon.support.Terminal;
 import dev.liveset.daemon.vms.GuestNames;
+import dev.liveset.member.Pool;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolView;
+import dev.liveset.member.Setting;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -127,10 +131,14 @@ public final class RunningHost {
 
     /** Sends the request, and reports on standard error what the pool is doing while it takes long. */
     Reply withProgress(List<String> request) {
+        return withProgress(() -> ControlClient.ask(directory(), request));
+    }
+
+    private <T> T withProgress(Supplier<T> call) {
         AtomicBoolean waiting = new AtomicBoolean(true);
         reportLater(waiting, QUIET_SECONDS, null);
         try {
-            return ControlClient.ask(directory(), request);
+            return call.get();
         } finally {
             waiting.set(false);
         }
@@ -225,9 +233,9 @@ public final class RunningHost {
     /** Returns how long to wait for a host to rejoin: at least the given time, and longer with slow timings. */
     long patienceNanos(long leastNanos) {
         try {
-            String settings = reply("--json", "ha", "timings").text();
+            String timings = Setting.valuesOf(pool().call(Pool::view)).get("timings");
             return TimingPresets.NAMES.stream()
-                    .filter(name -> settings.contains("\"timings\":\"" + name + "\""))
+                    .filter(name -> name.equals(timings))
                     .mapToLong(name -> leastNanos + TimingPresets.named(name).bootJoinTimeoutNanos())
                     .findFirst()
                     .orElse(leastNanos);
@@ -239,7 +247,8 @@ public final class RunningHost {
     /** Prepares the restart of a daemon. A failure is left to the checks that follow. */
     void pauseRebalancing() {
         try {
-            withProgress(List.of("pool", "pause-rebalancing"));
+            var unused =
+                    withProgress(() -> pool().call(pool -> pool.operations().pauseRebalancing()));
         } catch (LivesetException e) {
             // Those checks wait for a daemon that does not answer, or report it.
         }
@@ -264,6 +273,10 @@ public final class RunningHost {
     void tell(String line) {
         progress().println(line);
         progress().flush();
+    }
+
+    LocalPool pool() {
+        return new LocalPool(directory());
     }
 
     Path config() {

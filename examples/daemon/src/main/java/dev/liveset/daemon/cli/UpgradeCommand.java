@@ -1,7 +1,10 @@
 package dev.liveset.daemon.cli;
 
 import dev.liveset.LivesetException;
+import dev.liveset.daemon.control.LocalPool;
 import dev.liveset.daemon.support.OwnProcess;
+import dev.liveset.member.HostView;
+import dev.liveset.member.PoolView;
 import dev.liveset.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -62,15 +65,13 @@ public final class UpgradeCommand implements Callable<Integer> {
         }
     }
 
-    private int upgrade(String here) throws IOException, InterruptedException, URISyntaxException {
+    private int upgrade(PoolView view) throws IOException, InterruptedException, URISyntaxException {
         Path jar = restart ? null : OwnProcess.jar("upgrade");
         Path note = host.directory().resolve(NOTE);
         List<String> done = done(note, what(jar));
-        List<String> hosts =
-                new ArrayList<>(host.answer("host", "names").lines().toList());
-        hosts.remove(here);
-        hosts.add(here); // Last, so that one version of the local agent checks all other hosts.
-        for (String name : hosts) {
+        List<HostView> hosts = new ArrayList<>(LocalPool.others(view));
+        hosts.add(LocalPool.here(view)); // Last, so that one version of the local agent checks all other hosts.
+        for (String name : hosts.stream().map(HostView::name).toList()) {
             if (done.contains(name)) {
                 rolling.say(name + " is done already.");
                 continue;

@@ -68,7 +68,7 @@ public final class VmCommand {
                     List<String> more)
             throws InterruptedException {
         LogOptions.off();
-        VmAdoption adoption = new VmAdoption(host.config(), words -> host.reply(words.toArray(String[]::new)));
+        VmAdoption adoption = new VmAdoption(host.config(), host.pool());
         Reply reply = adoption.protect(name, more == null ? List.of() : more, anyway == null ? List.of() : anyway);
         return reply.code() == 0 ? host.say(reply.text()) : host.refuse(reply.text());
     }
@@ -87,8 +87,7 @@ public final class VmCommand {
             @Parameters(paramLabel = "NAME", description = "The name of the VM.") String name)
             throws InterruptedException {
         LogOptions.off();
-        Reply reply =
-                new VmAdoption(host.config(), words -> host.reply(words.toArray(String[]::new))).unprotect(name, here);
+        Reply reply = new VmAdoption(host.config(), host.pool()).unprotect(name, here);
         return reply.code() == 0 ? host.say(reply.text()) : host.refuse(reply.text());
     }
 

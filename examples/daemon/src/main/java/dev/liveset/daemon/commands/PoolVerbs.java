@@ -65,7 +65,7 @@ final class PoolVerbs {
     /** In JSON, null means that the value comes from the host's file. */
     static Reply configuration(Call call) {
         Map<String, String> all = Setting.valuesOf(call.view());
-        String disk = call.member.config().edition().statefile().disk();
+        String disk = call.view().statefile().orElse("");
         String text = "Timings: " + all.getOrDefault("timings", AS_GIVEN) + ". Policy: " + all.get("policy")
                 + ". Statefile: " + (disk.isEmpty() ? AS_GIVEN : PlainText.of(disk)) + ".";
         Map<String, String> json = new LinkedHashMap<>();
@@ -158,9 +158,9 @@ final class PoolVerbs {
                     + call.member.problem().map(why -> ". " + why).orElse(""));
         }
         List<String> parts = new ArrayList<>();
-        if (call.member.config().edition().isUnderWay()) {
+        if (call.member.config().isChanging()) {
             parts.add("the hosts are changing to configuration "
-                    + call.member.config().edition().number());
+                    + call.member.config().version());
         }
         view.hosts().stream()
                 .filter(host -> host.isTakenOut() && host.isLive())

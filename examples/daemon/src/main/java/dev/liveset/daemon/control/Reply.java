@@ -24,9 +24,6 @@ public record Reply(int code, String text, CommandResult.Status status) {
         return new CommandResult(status, text);
     }
 
-    /** Marks a refusal that the client may overrule. During an upgrade, hosts of earlier releases send it too. */
-    public static final String MAY_SKIP = "--anyway";
-
     public static Reply done(String text) {
         return new Reply(0, text);
     }

@@ -157,7 +157,6 @@ public enum Verb {
     POOL_OFF(Needs.POOL, "pool off", ""),
     POOL_ON(Needs.POOL, "pool on", ""),
     POOL_WAITING(Needs.POOL, "pool waiting", ""),
-    POOL_PAUSE_REBALANCING(Needs.VMS, "pool pause-rebalancing", ""),
     PROGRESS(Needs.NOTHING, "progress", "", "task-list"),
     EVENTS(Needs.NOTHING, "events [--wait] [CURSOR]...", ""),
     VM_ID(Needs.VMS, "vm id VM", ""),
@@ -166,17 +165,20 @@ public enum Verb {
     HOST_DRAIN(Needs.POOL, "host drain HOST", ""),
     HOST_PLAN(Needs.VMS, "host plan-maintenance [--anyway] [--force] [HOST]...", ""),
     HOST_NAME(Needs.POOL, "host name", ""),
-    HOST_NAMES(Needs.POOL, "host names", ""),
     HOST_GUESTS(Needs.NOTHING, "host guest-names", ""),
     HOST_HERE(Needs.NOTHING, "host here [HOST]", ""),
     HOST_OTHER(Needs.NOTHING, "host other HOST", ""),
     HOST_PROCESS(Needs.NOTHING, "host process", ""),
     HOST_STAYING_OUT(Needs.NOTHING, "host staying-out", ""),
-    HOST_MAY_RESTART(Needs.VMS, "host may-restart HOST", ""),
     HOST_KEY(Needs.NOTHING, "host key FINGERPRINT", ""),
     HOST_TIMES(Needs.POOL, "host times", ""),
     HOST_AWAIT(Needs.NOTHING, "host await-agent", ""),
-    HOST_HAND_OVER(Needs.NOTHING, "host may-hand-over|hand-over|end-now [DIGEST]", "");
+    HOST_HAND_OVER(Needs.NOTHING, "host may-hand-over|hand-over|end-now [DIGEST]", ""),
+
+    // Only the upgrade of 0.8.0 sends these. Later command lines ask through a client.
+    HOST_NAMES(Needs.POOL, "host names", ""),
+    HOST_MAY_RESTART(Needs.VMS, "host may-restart HOST", ""),
+    POOL_PAUSE_REBALANCING(Needs.VMS, "pool pause-rebalancing", "");
 
     /** What a host must have before it can answer. */
     public enum Needs {

@@ -6,6 +6,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.VmView;
+import dev.liveset.words.NearestWord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,16 @@ public final class Names {
                             + ". Use the id instead, or rename one: liveset vm set ID name=NAME");
         }
         return byId.or(() -> named.stream().findFirst());
+    }
+
+    /** Like {@link #findVm}, but throws with the nearest name if there is no such VM. */
+    public static VmView vm(String name, PoolView pool) {
+        return findVm(name, pool).orElseThrow(() -> {
+            List<String> names = pool.vms().stream().map(VmView::name).toList();
+            String known = names.isEmpty() ? "the pool has none yet" : "this pool has " + TextTable.few(names);
+            return LivesetException.invalid("There is no VM '" + name + "'; "
+                    + NearestWord.of(name, names).map(near -> "write " + near).orElse(known) + ".");
+        });
     }
 
     /** Derives the id of a VM from its name, so that every host gives the same name the same id. */

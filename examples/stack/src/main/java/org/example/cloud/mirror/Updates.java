@@ -19,6 +19,7 @@ record Updates(Path directory) implements Patcher {
         if (Files.exists(order)) {
             UpdateResult result = RollingUpdate.of(pool, this)
                     .named(Files.readString(order))
+                    .allowRestarts() // This stack has no live migration.
                     .onProgress(System.out::println)
                     .run();
             Files.writeString(directory.resolve("updated"), result.sentence() + "\n");

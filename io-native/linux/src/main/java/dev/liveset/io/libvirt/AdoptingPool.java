@@ -7,8 +7,8 @@ import dev.liveset.member.HostView;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
-import dev.liveset.recovery.VmRecord;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Sends the commands of a {@link DomainAdoption} to a member or a client. */
-record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
+record AdoptingPool(Pool pool, Map<String, String> settings) implements DomainAdoption.Pool {
     @Override
     public boolean has(VmId vm) throws IOException {
         return currentView().vm(vm.uuid()).isPresent();
@@ -36,12 +36,14 @@ record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
 
     @Override
     public CommandResult add(LibvirtDomains.Domain domain) {
-        return await(() -> pool.operations().add(domain.id().uuid(), domain.name(), domain.memoryMib(), Map.of()));
+        return await(() -> pool.operations().add(domain.id().uuid(), domain.name(), domain.memoryMib(), settings));
     }
 
     @Override
     public CommandResult protect(VmId vm) {
-        return await(() -> pool.operations().update(vm.uuid(), spec -> spec.protection(VmRecord.Protection.RESTART)));
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("protection", "restart");
+        return await(() -> pool.operations().setVm(vm.uuid(), all));
     }
 
     @Override
@@ -75,7 +77,7 @@ record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
                 .toList();
     }
 
-    /** A command that is rejected at once was never sent. After any later failure, it may still take effect. */
+    /** A command that is rejected at once was never sent. A client learns of that later, from a failure that says so. */
     private static CommandResult await(Supplier<CompletableFuture<CommandResult>> command) {
         try {
             return command.get().join();
@@ -83,7 +85,7 @@ record AdoptingPool(Pool pool) implements DomainAdoption.Pool {
             return CommandResult.of(e).withStatus(CommandResult.Status.REFUSED);
         } catch (CompletionException e) {
             return e.getCause() instanceof LivesetException failure
-                    ? CommandResult.of(failure).withStatus(CommandResult.Status.UNKNOWN)
+                    ? CommandResult.of(failure)
                     : CommandResult.of(
                             LivesetException.outcomeUnknown(Reason.OTHER, String.valueOf(e.getMessage()), e));
         }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -70,7 +71,12 @@ public final class DomainAdoption {
 
     /** @param pool this host's member, or a client of it */
     public DomainAdoption(LibvirtDomains libvirt, dev.liveset.member.Pool pool) {
-        this(libvirt, new AdoptingPool(pool));
+        this(libvirt, pool, Map.of());
+    }
+
+    /** @param settings the {@link dev.liveset.member.Setting}s for each VM that is protected, by key */
+    public DomainAdoption(LibvirtDomains libvirt, dev.liveset.member.Pool pool, Map<String, String> settings) {
+        this(libvirt, new AdoptingPool(pool, Map.copyOf(settings)));
     }
 
     /** Returns the domain that the name means on this host, or throws if there is no single one. */
@@ -156,7 +162,7 @@ public final class DomainAdoption {
             LibvirtHypervisor.Builder libvirt, dev.liveset.member.Pool pool, String name, Objection... accepted)
             throws IOException, InterruptedException {
         try (LibvirtDomains domains = libvirt.domains()) {
-            AdoptingPool adopting = new AdoptingPool(pool);
+            AdoptingPool adopting = new AdoptingPool(pool, Map.of());
             // Later, an empty directory in place of a lost one would say that the other VMs have no definitions.
             if (adopting.currentView().vms().isEmpty()) {
                 domains.createSharedDirectory();
