@@ -13,7 +13,6 @@ import dev.liveset.daemon.config.SettingsFile;
 import dev.liveset.daemon.config.StatePaths;
 import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.support.LogOptions;
-import dev.liveset.member.support.MemberWorld;
 import dev.liveset.runtime.KeyFiles;
 import dev.liveset.tools.xhad.XhadConf;
 import java.io.IOException;
@@ -130,7 +129,7 @@ public final class FormatCommand implements Callable<Integer> {
     }
 
     /** With xhad.conf, the toolstack has the VMs and the settings of HA. */
-    private MemberWorld.Formatter formatter(
+    private StatefileFormatter.Formatter formatter(
             Path statefile, PoolConfig pool, int room, PoolKeys keys, boolean isRebuilt) {
         return source.config == null
                 ? vdi -> StatefileFormat.formatNew(
