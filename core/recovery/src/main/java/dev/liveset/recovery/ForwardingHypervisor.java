@@ -1,5 +1,6 @@
 package dev.liveset.recovery;
 
+import dev.liveset.HostConfig;
 import dev.liveset.VmId;
 import java.time.Duration;
 import java.util.Collection;
@@ -117,6 +118,11 @@ public abstract class ForwardingHypervisor implements Hypervisor {
     @Override
     public void move(VmMove order) throws Exception {
         wrapped.move(order);
+    }
+
+    @Override
+    public Set<VmId> runningOn(HostConfig host) throws Exception {
+        return wrapped.runningOn(host);
     }
 
     @Override

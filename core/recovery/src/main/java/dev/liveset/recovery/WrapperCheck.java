@@ -39,6 +39,7 @@ final class WrapperCheck {
         }
         lost.remove("runsVmsAsChildren"); // Its default is the safe answer.
         lost.remove("setUp"); // It only fails early, and a wrapper that is older than the method must still start.
+        lost.remove("runningOn"); // It only checks an operator's word, and the same holds for older wrappers.
         if (!lost.isEmpty()) {
             throw new IllegalArgumentException(wrapper.getClass().getName() + " wraps the hypervisor in its field "
                     + field.getName() + ", but does not pass on " + lost + ", so the pool would lose what they guard."

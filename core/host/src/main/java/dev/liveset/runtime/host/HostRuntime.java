@@ -1,10 +1,12 @@
 package dev.liveset.runtime.host;
 
+import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
 import dev.liveset.MeasuredTimes;
 import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
 import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.PoolStatus;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -275,6 +278,11 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
 
     public boolean movesRunningVms() {
         return managesVms() && spec.hypervisor().movesRunningVms();
+    }
+
+    /** See {@link Hypervisor#runningOn}. It may block. */
+    public Set<VmId> runningOn(HostConfig other) throws Exception {
+        return spec.hypervisor().runningOn(other);
     }
 
     /** Whether Liveset keeps a table of the pool's VMs. */
