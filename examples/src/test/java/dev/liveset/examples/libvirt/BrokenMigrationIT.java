@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,29 @@ class BrokenMigrationIT extends OperatorStory {
         pair.type("h2", "kill -CONT " + destination);
         assertCountsOn("slow");
         stop("slow");
+    }
+
+    /** The pool writes the domain's metadata just before its last checks, and each round lets the snapshot come later. */
+    @Test
+    void shouldKeepAVmWhoseBackupScriptTakesItsSnapshotAtTheLastMoment() throws Exception {
+        protect("backed");
+        for (int round = 0; round < 6; round++) {
+            String from = pair.machines.runs("h1", "backed") ? "h1" : "h2";
+            String script = "migrate-setspeed backed 1; event backed metadata-change; "
+                    + "domstate backed; ".repeat(round * round)
+                    + "snapshot-create-as backed --no-metadata --disk-only --diskspec vda,file="
+                    + disk("backed").resolveSibling("top" + round);
+            Path said = directory.resolve("script" + round);
+            pair.type(from, "(virsh '%s'; echo ended $?) >%s 2>&1 &".formatted(script, said));
+            pair.ask("h1", "--wait vm migrate backed " + (from.equals("h1") ? "h2" : "h1"));
+
+            await("the script has ended", () -> Files.readString(said).contains("ended"));
+            if (Files.readString(said).contains("ended 0")) {
+                pair.type(from, "virsh blockcommit backed vda --active --shallow --wait --pivot");
+            }
+            assertCountsOn("backed");
+        }
+        stop("backed");
     }
 
     private String breakLastStep(String vm, String migration) throws Exception {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -91,12 +92,12 @@ class DiskErrorsIT extends OperatorStory {
                 "h2",
                 WitnessGuest.bootSector(),
                 xml -> xml.replace("cache=", "error_policy='report' cache="));
+        failFirstRead("dozing", "h1");
         String runs = runs();
 
         pair.attempt("h1", "for vm in full reported; do head -c 30M /dev/zero >nbd/$vm/filler; done");
         endServer("hiccup");
-        String failures = "virsh qemu-monitor-command hiccup query-blockstats | grep -c 'failed_.._operations.:[1-9]'";
-        await("a request has failed", () -> pair.attempt("h1", failures).startsWith("1"));
+        awaitFailedRequest("h1", "hiccup");
         serve("hiccup");
         assertCountsOn("hiccup");
         pair.idle("h1", "hiccup", log("hiccup"));
@@ -106,7 +107,7 @@ class DiskErrorsIT extends OperatorStory {
         pair.awaitWhole();
 
         assertFalse(within(RESTART, () -> !runs.equals(runs())), "a guest has lost its power");
-        assertFalse(order("status").contains("hiccup is not working"));
+        assertFalse(order("status").matches("(?s).*(hiccup|dozing) is not working.*"));
         assertHas(order("status"), "full is not working: its storage is full");
         pair.type("h1", "rm nbd/full/filler");
         assertCountsOn("full");
@@ -148,6 +149,34 @@ class DiskErrorsIT extends OperatorStory {
                 "mkdir -p nbd/%s && truncate -s 32M %s && qemu-img convert -O qcow2 %2$s nbd/%1$s/disk"
                         .formatted(vm, sector));
         serve(vm);
+        startOnNbd(vm, host, change);
+        assertCountsOn(vm);
+    }
+
+    /** The guest makes no request after that one. */
+    private void failFirstRead(String vm, String host) throws Exception {
+        guests.add(vm);
+        Files.write(directory.resolve(vm + ".raw"), Arrays.copyOf(WitnessGuest.bootSector(), 1 << 20));
+        Files.writeString(directory.resolve(vm + ".rules"), """
+                [inject-error]
+                event = "read_aio"
+                sector = "1"
+                once = "on"
+                """);
+        pair.type(
+                "h1",
+                "qemu-nbd --fork --persistent --shared=16 --socket=%s -f raw blkdebug:%2$s.rules:%2$s.raw"
+                        .formatted(socket(vm), vm));
+        startOnNbd(vm, host, xml -> xml);
+        awaitFailedRequest(host, vm);
+    }
+
+    private void awaitFailedRequest(String host, String vm) throws Exception {
+        String count = "virsh qemu-monitor-command " + vm + " query-blockstats | grep -c 'failed_.._operations.:[1-9]'";
+        await("a request has failed", () -> pair.attempt(host, count).startsWith("1"));
+    }
+
+    private void startOnNbd(String vm, String host, UnaryOperator<String> change) throws Exception {
         String id = UUID.randomUUID().toString();
         String xml = WitnessGuest.definition(vm, id, Path.of("none"), log(vm))
                 .replace("<disk type='file'", "<disk type='network'")
@@ -158,7 +187,6 @@ class DiskErrorsIT extends OperatorStory {
         Files.writeString(pair.definitions().resolve(id + ".xml"), change.apply(xml));
         await(vm + " is in the pool", () -> pair.ask("h1", "vm add " + vm).code() == 0);
         assertHas(order("--wait vm start " + vm + " " + host), "running on " + host);
-        assertCountsOn(vm);
     }
 
     private Path socket(String vm) {
