@@ -22,10 +22,10 @@ import dev.liveset.recovery.table.Answer;
 import dev.liveset.recovery.table.CallError;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.FirstInOrder;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.PlacementRules;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,8 +56,8 @@ final class DownReasons {
     private final List<Integer> closed;
     private final List<Integer> unarmed;
     private final List<Integer> takenOut;
-    private final Lazy<Optional<SeenVm>> firstToStart = new Lazy<>(this::findFirstToStart);
-    private final Optional<SeenVm> firstWithDelay;
+    private final Lazy<FirstInOrder> firstToStart = new Lazy<>(this::findFirstToStart);
+    private final FirstInOrder firstWithDelay;
 
     /** The journal's newest entry of each topic. */
     private final Map<String, JournalEntry> journal;
@@ -78,15 +78,17 @@ final class DownReasons {
     }
 
     /** Nothing waits for a VM that the pool does not start. */
-    private Optional<SeenVm> findFirstToStart() {
+    private FirstInOrder findFirstToStart() {
         return first(vm -> !vm.isUp()
                 && (vm.state() != State.DOWN || isProtected(vm.record()) || notWaiting(vm.record()) == null));
     }
 
-    private Optional<SeenVm> first(Predicate<SeenVm> condition) {
-        return view.seenVms().stream()
+    private FirstInOrder first(Predicate<SeenVm> condition) {
+        FirstInOrder first = new FirstInOrder();
+        view.seenVms().stream()
                 .filter(vm -> vm.shouldRun() && condition.test(vm))
-                .min(Comparator.comparing(SeenVm::order, Integer::compareUnsigned));
+                .forEach(vm -> first.add(vm.record()));
+        return first;
     }
 
     private boolean isLast(JournalEvent.Type type, String topic) {
@@ -489,7 +491,6 @@ final class DownReasons {
 
     /** For a VM that has a place. */
     private Reason awaitsItsTurn(SeenVm vm) {
-        Predicate<SeenVm> isEarlier = first -> Integer.compareUnsigned(first.order(), vm.order()) < 0;
         if (picture.status().master() < 0 || picture.status().sr2()) {
             return new Reason(
                     Code.VM_WAITING,
@@ -498,16 +499,13 @@ final class DownReasons {
                             : "no VM can start without a master",
                     "Check the status of the pool.");
         }
-        return firstToStart
-                .get()
-                .filter(isEarlier)
+        return Optional.ofNullable(firstToStart.get().before(vm.record()))
                 .map(first -> new Reason(
                         Code.VM_WAITING,
                         "it starts after " + first.name() + ", which is not running yet",
                         "It waits for the earlier VM for at most a minute, or five minutes if that VM's disk is locked. Check "
                                 + first.name() + "."))
-                .or(() -> firstWithDelay
-                        .filter(isEarlier)
+                .or(() -> Optional.ofNullable(firstWithDelay.before(vm.record()))
                         .map(first -> new Reason(
                                 Code.VM_WAITING,
                                 "it waits for its turn, and earlier VMs such as " + first.name()

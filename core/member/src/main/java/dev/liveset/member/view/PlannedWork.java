@@ -15,6 +15,7 @@ import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.settings.FirstTable;
+import dev.liveset.recovery.table.FirstInOrder;
 import dev.liveset.recovery.table.PlacementRules;
 import java.time.Instant;
 import java.util.List;
@@ -57,8 +58,8 @@ final class PlannedWork {
     private final Presence[] presences = new Presence[HostSet.MAX_HOSTS];
     private final List<SeenHost> away;
 
-    /** The lowest order among the VMs that are not up yet, or have a delay. */
-    private final long firstDelayingOrder;
+    /** The VMs that are not up yet, or have a delay. */
+    private final FirstInOrder delaying = new FirstInOrder();
 
     PlannedWork(SeenPool view, Observations.Snapshot seen) {
         this.view = view;
@@ -68,11 +69,9 @@ final class PlannedWork {
         away = view.seenHosts().stream()
                 .filter(host -> of(host) == Presence.AWAY)
                 .toList();
-        firstDelayingOrder = view.seenVms().stream()
+        view.seenVms().stream()
                 .filter(vm -> vm.shouldRun() && (!vm.isUp() || vm.record().startDelayMillis() > 0))
-                .mapToLong(vm -> Integer.toUnsignedLong(vm.order()))
-                .min()
-                .orElse(Long.MAX_VALUE);
+                .forEach(vm -> delaying.add(vm.record()));
     }
 
     Presence of(SeenHost host) {
@@ -219,7 +218,7 @@ final class PlannedWork {
         boolean isWaiting = reason == Code.VM_WAITING;
         if (!(isWaiting || WITHOUT_PLACE.contains(reason)) || !isOrderedToStart(vm)) {
             return 0;
-        } else if (isWaiting && Integer.toUnsignedLong(vm.order()) > firstDelayingOrder) {
+        } else if (isWaiting && delaying.before(vm.record()) != null) {
             return LONGEST_ABSENCE_MILLIS;
         } else if (vm.record().hold() == VmRecord.Hold.RESUME && !away.isEmpty()) {
             return vm.protection() == VmRecord.Protection.RESTART ? LONGEST_BOOT_MILLIS : LONGEST_ABSENCE_MILLIS;

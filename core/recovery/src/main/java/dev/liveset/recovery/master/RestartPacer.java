@@ -6,6 +6,7 @@ import dev.liveset.recovery.support.WakeTime;
 import dev.liveset.recovery.table.Answer;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.ClaimState;
+import dev.liveset.recovery.table.FirstInOrder;
 import dev.liveset.recovery.table.RecoveryView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +15,7 @@ import java.util.Set;
 
 /**
  * Enforces the start order, for every start that the master permits. A VM waits until every assigned VM of a lower order
- * is running and that VM's start delay has passed.
+ * is running and that VM's start delay has passed. A VM in a start set holds up only that set.
  */
 final class RestartPacer {
     private static final long LOOK_AGAIN_NANOS = 100_000_000L;
@@ -26,7 +27,7 @@ final class RestartPacer {
     private static final long LOCK_PATIENCE_NANOS = 300_000_000_000L;
 
     private static final class Started {
-        int rank;
+        VmRecord record;
         long delayNanos;
         long assignedNanos;
         boolean wasLocked;
@@ -47,10 +48,10 @@ final class RestartPacer {
     /** When each move by a stop and a start was first seen. */
     private final Map<VmId, Long> movingNanos = new HashMap<>();
 
-    // The lowest ranks among the VMs that are starting, that wait for their turn, and that are being moved.
-    private int startingRank = Integer.MAX_VALUE;
-    private int waitingRank = Integer.MAX_VALUE;
-    private int movingRank = Integer.MAX_VALUE;
+    // The VMs that are starting, that wait for their turn, and that are being moved.
+    private final FirstInOrder starting = new FirstInOrder();
+    private final FirstInOrder waiting = new FirstInOrder();
+    private final FirstInOrder moving = new FirstInOrder();
 
     RestartPacer(
             MasterTable table,
@@ -69,12 +70,7 @@ final class RestartPacer {
         started.clear();
         passedOver.clear();
         movingNanos.clear();
-        startingRank = Integer.MAX_VALUE;
-    }
-
-    /** Returns the restart order, with all negative orders sorted last. */
-    static int rank(VmRecord record) {
-        return record.order() < 0 ? Integer.MAX_VALUE : record.order();
+        starting.clear();
     }
 
     void assigned(VmRecord record, long nowNanos) {
@@ -82,7 +78,7 @@ final class RestartPacer {
             return; // The patience counts from the first attempt.
         }
         Started entry = new Started();
-        entry.rank = rank(record);
+        entry.record = record;
         entry.delayNanos = Math.max(0, record.startDelayMillis()) * 1_000_000L;
         entry.assignedNanos = nowNanos;
         started.put(record.vm(), entry);
@@ -91,7 +87,7 @@ final class RestartPacer {
 
     /** Makes the VMs that come after this one wait, during this pass. */
     void holdLaterThan(VmRecord record) {
-        startingRank = Math.min(startingRank, rank(record));
+        starting.add(record);
     }
 
     /** Lets later VMs go ahead of one that could have started now, but has got no host. */
@@ -103,12 +99,12 @@ final class RestartPacer {
 
     /** Finds the VMs that delay others. An idle pool's pass allocates nothing. */
     void update(RecoveryView view) {
-        startingRank = Integer.MAX_VALUE;
-        waitingRank = Integer.MAX_VALUE;
-        movingRank = Integer.MAX_VALUE;
+        starting.clear();
+        waiting.clear();
+        moving.clear();
         if (!started.isEmpty() || !passedOver.isEmpty() || !movingNanos.isEmpty()) {
             started.entrySet().removeIf(entry -> isOver(entry.getValue(), table.find(entry.getKey()), view));
-            started.values().forEach(entry -> startingRank = Math.min(startingRank, entry.rank));
+            started.values().forEach(entry -> starting.add(entry.record));
             passedOver.removeIf(vm -> table.find(vm) == null || !needs.isNeeded(table.find(vm), view));
             movingNanos
                     .keySet()
@@ -116,23 +112,23 @@ final class RestartPacer {
         }
         for (int place = table.nextUnsettled(0); place >= 0; place = table.nextUnsettled(place + 1)) {
             VmRecord record = table.at(place);
-            if (rank(record) < waitingRank && !passedOver.contains(record.vm()) && needs.isNeeded(record, view)) {
-                waitingRank = rank(record);
+            if (waiting.wouldBeFirst(record) && !passedOver.contains(record.vm()) && needs.isNeeded(record, view)) {
+                waiting.add(record);
             } else if (record.move() != null && record.hold().isMoving() && isAboutToStart(record, view)) {
-                movingRank = Math.min(movingRank, rank(record));
+                moving.add(record);
             }
         }
     }
 
-    private boolean isAboutToStart(VmRecord moving, RecoveryView view) {
-        movingNanos.putIfAbsent(moving.vm(), view.nowNanos);
-        long endNanos = movingNanos.get(moving.vm()) + PATIENCE_NANOS;
+    private boolean isAboutToStart(VmRecord record, RecoveryView view) {
+        movingNanos.putIfAbsent(record.vm(), view.nowNanos);
+        long endNanos = movingNanos.get(record.vm()) + PATIENCE_NANOS;
         if (view.nowNanos - endNanos < 0) {
             wake.at(endNanos);
             return true;
         }
-        return moving.desiredRunning()
-                && assignmentFacts.mayAssign(moving.vm(), moving.move().host(), view);
+        return record.desiredRunning()
+                && assignmentFacts.mayAssign(record.vm(), record.move().host(), view);
     }
 
     private boolean isOver(Started entry, VmRecord record, RecoveryView view) {
@@ -170,7 +166,7 @@ final class RestartPacer {
 
     /** For the VMs of a plan, which come in their order. */
     boolean mayStart(VmRecord record) {
-        return rank(record) <= startingRank;
+        return starting.before(record) == null;
     }
 
     /** Whether the VM needs a host, and waits for VMs of a lower order. */
@@ -180,6 +176,8 @@ final class RestartPacer {
 
     /** For a VM whose host is already chosen. A guest that shuts down slowly holds up other moves, but no restart. */
     boolean mayStartUnplanned(VmRecord record) {
-        return mayStart(record) && rank(record) <= waitingRank && (record.move() == null || rank(record) <= movingRank);
+        return mayStart(record)
+                && waiting.before(record) == null
+                && (record.move() == null || moving.before(record) == null);
     }
 }
