@@ -166,8 +166,10 @@ final class VmProcedures {
         return commands.track(goal, watch, () -> commands.submitUntilRead(command));
     }
 
+    /** A master of 0.8.0 refuses to remove a VM that is gone already. */
     CompletableFuture<CommandResult> remove(VmId vm) {
-        return commands.submitUntilRead(new PoolCommand.RemoveVm(vm));
+        return commands.submitUntilRead(new PoolCommand.RemoveVm(vm))
+                .thenApply(result -> result.reason() == Reason.NO_SUCH_VM ? CommandResult.OK : result);
     }
 
     /** A running VM is first made {@link Attribute#UNMANAGED}. */
