@@ -133,7 +133,7 @@ public final class ViewText {
                 .with("id", vm.id())
                 .with("name", vm.name())
                 .with("state", vm.state())
-                .with("memory", vm.memoryMib())
+                .with("memory", vm.reservedMemoryMib())
                 .with("protection", vm.protection())
                 .flag("run", vm.shouldRun())
                 .unless(NOWHERE, "host", vm.hostIndex())

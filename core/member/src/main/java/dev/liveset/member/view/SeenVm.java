@@ -9,6 +9,7 @@ import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.recovery.settings.Resize;
 import dev.liveset.recovery.table.Claim;
 import java.time.Duration;
 import java.util.Collections;
@@ -119,7 +120,12 @@ public final class SeenVm extends VmView {
 
     @Override
     public long memoryMib() {
-        return record.memoryMib();
+        return Resize.of(record).nextMib();
+    }
+
+    @Override
+    public long presentMemoryMib() {
+        return Resize.of(record).presentMib();
     }
 
     @Override
@@ -183,7 +189,7 @@ public final class SeenVm extends VmView {
 
     @Override
     public Map<String, String> settings() {
-        return settings(record.attributes(), pool.config());
+        return settings(Resize.asNext(record).attributes(), pool.config());
     }
 
     static Map<String, String> settings(Attributes attributes, PoolConfig pool) {

@@ -7,6 +7,7 @@ import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.moves.PowerCut;
 import dev.liveset.recovery.moves.UplinkNote;
+import dev.liveset.recovery.settings.Resize;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {
@@ -14,6 +15,10 @@ public enum VmNote {
     TO(Attributes.TO),
     /** The run whose stop or move an operator has forced. */
     FORCED(PowerCut.FORCED),
+    /** The VM's present and next size, while they differ. */
+    RESIZE(Resize.KEY),
+    /** The resources that the VM will use from its next start on, while it has more. */
+    NEXT_RESOURCES(Resize.RESOURCES_KEY),
     /** Where the VM has failed. */
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */

@@ -15,7 +15,8 @@ import dev.liveset.recovery.Permit;
  *     a VM without a permit, false means that the hypervisor may have started it at boot. For any other VM, true means
  *     that a migration reported by the hypervisor may refer to an earlier run, or to the pool's own move.
  * @param problem what is wrong with the VM on this host
- * @param largerMib the VM's size in MiB according to the hypervisor, if that is more than its record says; otherwise 0
+ * @param largerMib the VM's size in MiB according to the hypervisor, if that is more than its record says or the VM is
+ *     being resized; otherwise 0
  */
 public record Claim(
         VmId vm,

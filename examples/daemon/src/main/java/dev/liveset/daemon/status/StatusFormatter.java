@@ -255,7 +255,9 @@ public final class StatusFormatter {
                     PlainText.of(vm.name()),
                     word(vm.state()),
                     vm.host().map(HostView::name).orElse("-"),
-                    amount(vm.memoryMib()),
+                    vm.presentMemoryMib() == vm.memoryMib()
+                            ? amount(vm.memoryMib())
+                            : amount(vm.presentMemoryMib()) + " -> " + amount(vm.memoryMib()),
                     protection(vm),
                     Integer.toString(vm.order()));
         }
@@ -363,6 +365,7 @@ public final class StatusFormatter {
         one.put("guest", word(vm.state()));
         one.put("to_run", vm.shouldRun());
         one.put("memory_mib", vm.memoryMib());
+        one.put("present_memory_mib", vm.presentMemoryMib());
         one.put("protection", protection(vm));
         one.put("order", vm.order());
         one.put("start_delay_ms", vm.startDelay().toMillis());
