@@ -151,8 +151,8 @@ class AdmissionControlTest {
         run(2, 6, 1);
         VmId third = define(3, 6, Protection.RESTART);
         assertBreaks(Status.DONE, "only 0 host failures", start(third, 2));
-        enforce();
         done(member.operations().stop(third.uuid()).done());
+        enforce();
         assertBreaks(Status.REFUSED, "only 0 host failures", start(third, 2));
 
         var unused = MemberAccess.of(member)
@@ -182,8 +182,10 @@ class AdmissionControlTest {
         assertBreaks(Status.DONE, "only 0 host failures", start(define(4, 6, Protection.RESTART), 2));
         enforce();
 
-        assertBreaks(Status.REFUSED, "only 0 host failures", start(define(5, 1, Protection.UNPROTECTED), 2));
-        done(member.operations().start(failed.uuid()).done());
+        assertBreaks(
+                Status.DONE,
+                "only 0 host failures",
+                member.operations().start(failed.uuid()).done());
     }
 
     @Test

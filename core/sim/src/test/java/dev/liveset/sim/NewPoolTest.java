@@ -42,19 +42,20 @@ class NewPoolTest extends PoolFixture {
     }
 
     @Test
-    void shouldRefuseMoreLoadOnceTheTargetIsMissed() {
+    void shouldRefuseOnlyLoadThatMakesAMissedTargetWorse() {
         begin(2);
         allowOvercommit();
         start("a", 40, "h1");
         start("b", 40, "h2");
         done(operations().admissionControl(true));
 
-        assertEquals(Status.REFUSED, protect("more", 1).status());
+        assertEquals(Status.DONE, protect("fits beside either", 16).status());
+        assertEquals(Status.REFUSED, protect("more", 16).status());
         done(operations().restart(vms.get("a")).done());
         done(operations().migrate(vms.get("a"), host("h1")).written());
 
         done(operations().setPool("tolerate", "0"));
-        assertEquals(Status.DONE, protect("more", 1).status());
+        assertEquals(Status.DONE, protect("more", 16).status());
     }
 
     @ParameterizedTest
@@ -72,7 +73,7 @@ class NewPoolTest extends PoolFixture {
         done(operations().restart(vms.get("db")).done());
         done(operations().stop(vms.get("db")).done());
         done(operations().start(vms.get("db")).done());
-        assertEquals(reason.equals("failure") ? 0 : 3, fill());
+        assertEquals(3, fill());
     }
 
     @ParameterizedTest

@@ -12,116 +12,156 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks a series of changes to VMs against the targets. It compares the pools as they will be when all starts and
- * migrations have ended.
+ * Judges a series of changes to VMs. It compares the pools as they will be when all starts and migrations have ended.
  *
+ * @param targets what a warning is about
  * @param pending the starts that the pool has already accepted
- * @param needsPlaces whether a change also counts as a breach if it leaves a VM without enough memory now
- * @param gate null without admission control
+ * @param proposed changes of one {@link Kind}
+ * @param needsPlaces whether a change is refused if a VM has no place for it now
+ * @param rule null without admission control
  */
 public record VmChanges(
-        Placing placing, Targets targets, List<Change> pending, List<Change> proposed, boolean needsPlaces, Gate gate) {
+        Placing placing,
+        Targets targets,
+        List<Change> pending,
+        List<Change> proposed,
+        boolean needsPlaces,
+        AdmissionRule rule) {
+
+    /** What a change does to the pool's load. */
+    public enum Kind {
+        START,
+        /** The start of a VM that has kept its share of the pool. It only restores what was there. */
+        RETURN,
+        /** An edit that enlarges or protects a VM. */
+        GROWTH,
+        OTHER
+    }
+
     /**
      * A VM as it should be. If it has no host, it starts.
      *
      * @param wantedHost where it should start or move to if there is room; negative for no such wish
-     * @param isRetry whether this starts a VM that should be running already
      */
-    public record Change(int index, PlannerVm vm, int wantedHost, boolean isRetry) {
-        public Change(int index, PlannerVm vm, int wantedHost) {
-            this(index, vm, wantedHost, false);
+    public record Change(int index, PlannerVm vm, int wantedHost, Kind kind) {
+        public boolean addsLoad() {
+            return kind == Kind.START || kind == Kind.GROWTH;
+        }
+
+        boolean starts() {
+            return kind == Kind.START || kind == Kind.RETURN;
         }
     }
 
+    /** @param breach why the change is refused, or the warning that it gets; empty if there is neither */
+    public record Verdict(boolean isRefused, Optional<Breach> breach) {}
+
     /**
-     * Returns what each change breaks, by the index of its VM, up to the first one that breaks anything. It tries all
-     * changes at once, and bisects if that fails.
+     * Returns the verdicts by the index of the VM, up to the first refusal. It tries all changes at once, and bisects if
+     * that fails.
      */
-    public Map<Integer, Optional<Breach>> check(FailoverPlanner planner) {
+    public Map<Integer, Verdict> check(FailoverPlanner planner) {
+        PlannerPool[] known = new PlannerPool[1];
+        Supplier<PlannerPool> before = () -> known[0] = known[0] == null ? after(0, planner) : known[0];
         int good = 0;
-        int bad = proposed.size();
-        Optional<Breach> breach = brokenBy(bad, planner);
+        int bad = proposed.size() + 1;
+        Verdict accepted = null;
+        Verdict refused = null;
         // A full pool refuses the very first one.
-        for (int count = 1; breach.isPresent() && good + 1 < bad; count = (good + bad) / 2) {
-            Optional<Breach> earlier = brokenBy(count, planner);
-            if (earlier.isPresent()) {
+        for (int count = proposed.size(); good + 1 < bad; count = good == 0 ? 1 : (good + bad) / 2) {
+            Verdict verdict = judge(count, before, planner);
+            if (verdict.isRefused) {
                 bad = count;
-                breach = earlier;
+                refused = verdict;
             } else {
                 good = count;
+                accepted = verdict;
             }
         }
-        Map<Integer, Optional<Breach>> verdicts = new TreeMap<>();
-        for (int at = 0; at < bad; at++) {
-            verdicts.putIfAbsent(proposed.get(at).index, at == bad - 1 ? breach : Optional.empty());
+        Map<Integer, Verdict> verdicts = new TreeMap<>();
+        for (int at = 0; at < Math.min(bad, proposed.size()); at++) {
+            verdicts.putIfAbsent(proposed.get(at).index, at < good ? accepted : refused);
         }
         return verdicts;
     }
 
-    private Optional<Breach> brokenBy(int count, FailoverPlanner planner) {
+    private Verdict judge(int count, Supplier<PlannerPool> before, FailoverPlanner planner) {
         PlannerPool after = after(count, planner);
-        List<Change> homeless = needsPlaces ? homeless(count, after) : List.of();
-        if (!homeless.isEmpty()
-                && homeless.size() > homeless(0, after(0, planner)).size()) {
-            return Optional.of(noPlace(proposed.get(count - 1), after(count - 1, planner), planner));
+        Change last = proposed.get(count - 1);
+        Optional<Breach> lack = needsPlaces ? lack(count, before, after, planner) : Optional.empty();
+        if (lack.isPresent() || (targets.hostFailures() == 0 && !targets.rack())) {
+            return new Verdict(lack.isPresent(), lack);
+        } else if (rule == null) {
+            return new Verdict(false, targets.brokenBy(before, after, planner));
         }
-        if (targets.hostFailures() == 0 && !targets.rack()) {
-            return Optional.empty();
+        Optional<Breach> missed = targets.missedBy(after, planner);
+        if (missed.isEmpty() || last.kind == Kind.RETURN) {
+            return new Verdict(false, missed);
         }
-        boolean addsLoad = proposed.stream().limit(count).anyMatch(this::addsLoad);
-        return gate == null
-                ? targets.brokenBy(() -> after(0, planner), after, planner)
-                : gate.check(targets, () -> after(0, planner), after, addsLoad, planner);
+        Optional<Breach> harm = rule.harm(before.get(), after, planner);
+        if (harm.isPresent()) {
+            return new Verdict(true, harm);
+        }
+        return new Verdict(false, last.starts() ? missed : targets.brokenBy(before, after, planner));
     }
 
-    private boolean addsLoad(Change change) {
-        PlannerVm now = placing.pool().vm(change.index);
-        boolean isProtected = change.vm.protection() == Protection.PROTECTED;
-        // A VM that waits for a host, or should run and is down, is in the pool already, so an edit of it is no start.
-        boolean starts = change.vm.host() == PlannerVm.NO_HOST
-                && !change.isRetry
-                && pending.stream().noneMatch(waiting -> waiting.index == change.index);
-        return starts || !Room.isWithin(change.vm, now) || isProtected && now.protection() != Protection.PROTECTED;
+    /** Returns what the changes lack right now: room on the host of a VM that grows, or a host for a VM that starts. */
+    private Optional<Breach> lack(int count, Supplier<PlannerPool> before, PlannerPool after, FailoverPlanner planner) {
+        Change last = proposed.get(count - 1);
+        if (last.kind == Kind.GROWTH && last.vm.host() != PlannerVm.NO_HOST) {
+            return noRoomToGrow(last.index, before.get(), after);
+        }
+        Set<Integer> homeless = homeless(count, after);
+        boolean isWorse = !homeless.isEmpty()
+                && (homeless.size() > homeless(0, before.get()).size()
+                        || proposed.stream()
+                                .limit(count)
+                                .anyMatch(one -> one.starts() && homeless.contains(one.index)));
+        return isWorse ? Optional.of(noPlace(last, after(count - 1, planner), planner)) : Optional.empty();
     }
 
-    private List<Change> homeless(int count, PlannerPool pool) {
-        Map<Integer, Change> homeless = new TreeMap<>();
-        Stream.concat(pending.stream(), proposed.stream().limit(count))
-                .filter(change -> pool.vm(change.index).host() == PlannerVm.NO_HOST)
-                .filter(change -> lacksMemory(change.vm, pool))
-                .forEach(change -> homeless.put(change.index, change));
-        return List.copyOf(homeless.values());
+    private Set<Integer> homeless(int count, PlannerPool pool) {
+        return Stream.concat(pending.stream(), proposed.stream().limit(count))
+                .map(Change::index)
+                .filter(vm -> pool.vm(vm).host() == PlannerVm.NO_HOST)
+                .collect(Collectors.toSet());
     }
 
-    /** A VM that none of the present hosts may take only waits for another one. */
-    private static boolean lacksMemory(PlannerVm vm, PlannerPool pool) {
-        BitSet allowed = vm.allowedHosts();
-        int[] hosts = IntStream.range(0, pool.hostCount())
-                .filter(host -> pool.host(host).alive() && pool.host(host).enabled())
-                .filter(host -> allowed == null || allowed.get(host))
-                .toArray();
-        Room room = new Room(pool);
-        return hosts.length > 0 && IntStream.of(hosts).noneMatch(host -> room.fits(vm, host));
+    private static Optional<Breach> noRoomToGrow(int vm, PlannerPool before, PlannerPool after) {
+        int host = after.vm(vm).host();
+        Room room = new Room(before);
+        room.release(before.vm(vm), host);
+        return room.lack(after.vm(vm), host)
+                .map(lack ->
+                        breach(after, new LeftOver(vm, LeftOver.Reason.NO_ROOM, host, lack.resource(), lack.amount())));
     }
 
     /** Explains what the VM lacks beside those that have a host. */
-    private Breach noPlace(Change change, PlannerPool before, FailoverPlanner planner) {
+    private static Breach noPlace(Change change, PlannerPool before, FailoverPlanner planner) {
         PlannerPool.Builder alone = before.toBuilder();
         for (int vm = 0; vm < before.vmCount(); vm++) {
             alone.set(vm, before.vm(vm).with(Protection.UNPROTECTED));
         }
         PlannerPool pool = alone.set(
                         change.index, change.vm.on(PlannerVm.NO_HOST).with(Protection.PROTECTED))
+                .withUsedResources()
                 .build();
         List<LeftOver> left = planner.plan(pool, new BitSet()).leftOver();
-        LeftOver why = left.isEmpty()
-                ? new LeftOver(change.index, LeftOver.Reason.NO_ROOM, PlannerVm.NO_HOST, "", 0)
-                : left.get(0);
+        return breach(
+                pool,
+                left.isEmpty()
+                        ? new LeftOver(change.index, LeftOver.Reason.NO_ROOM, PlannerVm.NO_HOST, "", 0)
+                        : left.get(0));
+    }
+
+    private static Breach breach(PlannerPool pool, LeftOver why) {
         return new Breach(
                 Breach.Kind.PLACE, 0, 0, pool, Optional.of(new CounterExample(List.of(), List.of(why), true)));
     }

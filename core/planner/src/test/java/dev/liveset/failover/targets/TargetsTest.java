@@ -13,7 +13,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -26,16 +25,23 @@ class TargetsTest {
         List<VmChanges.Change> starts = new ArrayList<>();
         for (int number = 0; number < 9; number++) {
             PlannerVm vm = PlannerVm.named("vm" + number, 1);
-            starts.add(new VmChanges.Change(pool.add(vm.with(Protection.UNPROTECTED)), vm, number % 3 - 1));
+            starts.add(new VmChanges.Change(
+                    pool.add(vm.with(Protection.UNPROTECTED)), vm, number % 3 - 1, VmChanges.Kind.START));
         }
         Placing placing = new Placing(pool.build(), Collections.nCopies(9, new VmPreference(0, 0, -1)), 1);
         Targets targets = new Targets(1, false, new BitSet(), 64);
-        var verdicts =
-                new VmChanges(placing, targets, starts.subList(0, 2), starts.subList(2, 9), false, null).check(planner);
+        var verdicts = new VmChanges(
+                        placing,
+                        targets,
+                        starts.subList(0, 2),
+                        starts.subList(2, 9),
+                        false,
+                        new AdmissionRule(targets, 3))
+                .check(planner);
         assertEquals(Set.of(2, 3, 4, 5), verdicts.keySet());
         assertEquals(
                 List.of(false, false, false, true),
-                verdicts.values().stream().map(Optional::isPresent).toList());
+                verdicts.values().stream().map(VmChanges.Verdict::isRefused).toList());
     }
 
     @Test

@@ -38,7 +38,9 @@ public enum VmNote {
     /** The hosts from which automatic rebalancing has taken the VM. */
     DEPARTED(AutoMoves.DEPARTED_NOTE),
     /** The VM's networks whose uplink is troubled on some host. */
-    NETWORKS(UplinkNote.NETWORKS_KEY);
+    NETWORKS(UplinkNote.NETWORKS_KEY),
+    /** The terms on which a stopped VM may start again, whatever the pool's targets. */
+    SHARE("share");
 
     private final String prefix;
 

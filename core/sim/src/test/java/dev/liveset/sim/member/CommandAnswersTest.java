@@ -80,6 +80,22 @@ class CommandAnswersTest extends SmallPool {
     }
 
     @Test
+    void shouldRemoveAVmAgainWithoutAChange() {
+        pool.await(operations().protect(db(1024).build())).orThrow();
+        pool.await(operations().stop(DB).done()).orThrow();
+        for (String host : List.of("h1", "h2", "h1")) {
+            pool.await(pool.member(host).operations().remove(DB)).orThrow();
+        }
+        assertEquals(List.of(), view("h2").vms());
+        assertEquals(
+                1,
+                pool.member("h1").journal().history().stream()
+                        .filter(event -> event.message().contains("remove")
+                                && event.message().startsWith("Command"))
+                        .count());
+    }
+
+    @Test
     void shouldGiveAReasonForEachRefusal() {
         fill();
         assertEquals(
