@@ -3,7 +3,6 @@ package dev.liveset;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.liveset.PoolConfig.Policy;
-import dev.liveset.agent.step.ReplacementRule;
 import dev.liveset.member.FailoverTime;
 import dev.liveset.sim.SimPools;
 import java.io.IOException;
@@ -52,7 +51,7 @@ class TimingsPageTest {
                         "Network silence",
                         TimingsPageTest::down,
                         timings -> timings.proof().networkMargin().nanos()),
-                row("Takeover limit", TimingsPageTest::down, ReplacementRule::takeoverLimitNanos),
+                row("Takeover limit", TimingsPageTest::down, Timings::takeoverLimitNanos),
                 row("Outage time", TimingsPageTest::down, Timings::diskOutageNanos),
                 row("Heartbeat interval", EXACT, Timings::heartbeatIntervalNanos),
                 row("Heartbeat timeout", EXACT, Timings::heartbeatTimeoutNanos),

@@ -625,13 +625,8 @@ class ArchitectureTest {
                 }
             }
         }
-        // Handing a host over to the daemon's next process is no command for the pool, and neither is a limit.
-        assertEquals(
-                Set.of(
-                        "Handover.java uses dev.liveset.member.support.MemberAccess",
-                        "Handover.java uses dev.liveset.internal.ConfigDigest",
-                        "VmVerbs.java uses dev.liveset.recovery.table.PoolTable"),
-                undocumented);
+        // A limit is no command for the pool.
+        assertEquals(Set.of("VmVerbs.java uses dev.liveset.recovery.table.PoolTable"), undocumented);
     }
 
     /** An application that embeds the library has no {@code liveset} command. */

@@ -94,8 +94,6 @@ final class MeasuredPool {
         LegacyStartList starts = new LegacyStartList(socketDirectory);
         ControlHandler handler = new ControlHandler(
                 () -> "",
-                () -> true,
-                () -> true,
                 new VmVerbs(file, Names.vmIds(file.pool()), vm -> 0, starts),
                 new VmBackend(null, null, null, HOST_MIB, null, null, null, VmBackend.Mode.DAEMON),
                 new ConfigChanges(file),

@@ -67,8 +67,7 @@ class HandoverIT {
 
     private void suspendAsASlowSuccessorWould(String host) {
         Path state = directory.resolve(host);
-        String digest =
-                Handover.digest(PoolFile.read(directory.resolve("pool.conf")).pool());
+        String digest = PoolFile.read(directory.resolve("pool.conf")).pool().digest();
         Reply ready = ControlClient.ask(state, List.of("host", Handover.READY, digest));
         assertEquals(0, ready.code(), ready::text);
         // The process ends without an answer.

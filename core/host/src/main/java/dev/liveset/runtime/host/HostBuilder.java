@@ -358,16 +358,13 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
-    /** Sets the number of VMs that the statefile was formatted for. The default is 1000. */
+    @Override
     public HostBuilder maxVms(int count) {
         maxVms = (int) atLeast(1, count, "the number of VMs");
         return this;
     }
 
-    /**
-     * Sets whether this host may run VMs without an armed watchdog. Such VMs are never restarted elsewhere
-     * automatically. The default is false.
-     */
+    @Override
     public HostBuilder acceptsUnarmed(boolean accepted) {
         acceptsUnarmed = accepted;
         return this;

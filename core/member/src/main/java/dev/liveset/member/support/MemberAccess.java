@@ -5,23 +5,17 @@ import dev.liveset.member.Member;
 import dev.liveset.runtime.host.HostRuntime;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What the daemon, the simulator and Liveset's other libraries need from a {@link Member}, beyond its API. */
+/** What the simulator and Liveset's other libraries need from a {@link Member}, beyond its API. */
 public interface MemberAccess {
     static MemberAccess of(Member member) {
         return Door.members.apply(member);
     }
 
-    /**
-     * Like {@link Member.Builder#start}.
-     *
-     * @param world null for the real one
-     * @param hooks lets the daemon identify the host and decide on its starts; null for an application's member
-     */
-    static Member start(Member.Builder builder, MemberWorld world, MemberHooks hooks) {
-        return Door.starter.start(builder, world, hooks);
+    /** Like {@link Member.Builder#start}, in a simulated world. */
+    static Member start(Member.Builder builder, MemberWorld world) {
+        return Door.starter.start(builder, world);
     }
 
     /** Returns the current agent, or throws if there has been none. Commands given to it bypass the journal. */
@@ -36,16 +30,13 @@ public interface MemberAccess {
     /** Returns the number of VMs by their label in the metrics, without waiting. It is empty while that is not known. */
     Map<String, Integer> vmCounts();
 
-    /** Does everything that {@link Member#handOver} does before it ends the member. */
-    CompletableFuture<Void> prepareHandOver();
-
     /** Like {@link Member#close} in a shutdown hook. A host that cannot be suspended hands over. */
     void suspendAndClose();
 
     /** The class {@link Member} opens this door as it is initialized, so before any member or builder exists. */
     final class Door {
         public interface Starter {
-            Member start(Member.Builder builder, MemberWorld world, MemberHooks hooks);
+            Member start(Member.Builder builder, MemberWorld world);
         }
 
         private static Function<Member, MemberAccess> members;

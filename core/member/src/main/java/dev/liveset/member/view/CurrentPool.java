@@ -37,7 +37,7 @@ public final class CurrentPool {
     }
 
     public UUID id() {
-        return (settings.self() == null ? supervisor.self() : settings.self().id()).uuid();
+        return settings.self().id().uuid();
     }
 
     public Optional<String> problem() {

@@ -1,6 +1,5 @@
 package dev.liveset.member.view;
 
-import dev.liveset.HostId;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.agent.step.HostReport;
@@ -207,11 +206,8 @@ public final class Views {
                 last.hostAttributes());
     }
 
-    /** The daemon learns its id from the pool. */
     private UUID self() {
-        HostId id =
-                settings.self() == null ? supervisor.self() : settings.self().id();
-        return id == null ? new UUID(0, 0) : id.uuid();
+        return settings.self().id().uuid();
     }
 
     /** Returns the problems that only this host knows, without reading the statefile. */
@@ -326,7 +322,7 @@ public final class Views {
                 || agent.host().ended().isDone()) {
             return tasks.call(() -> {
                 SeenPool view = offline();
-                String given = settings.self() == null ? "" : settings.self().name();
+                String given = settings.self().name();
                 return MetricsPage.none(
                         view.name(), view.host(self()).map(HostView::name).orElse(given));
             });

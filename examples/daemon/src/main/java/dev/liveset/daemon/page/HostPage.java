@@ -2,6 +2,8 @@ package dev.liveset.daemon.page;
 
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
+import dev.liveset.daemon.config.PoolFile;
+import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
@@ -27,27 +29,18 @@ public final class HostPage implements PageSource {
     private static final int FAILOVERS = 3;
     private static final int EVENTS = 50;
 
-    private final Member source;
-    private final Supplier<String> metrics;
-    private final PoolConfig pool;
-    private final String statefile;
+    private final Supplier<Member> members;
+    private final PoolFile file;
     private final Function<List<String>, Reply> commands;
     private PageJson last;
     private long dueNanos;
 
-    /** @param statefile its location, as an operator would write it */
-    public HostPage(
-            Member source,
-            Supplier<String> metrics,
-            PoolConfig pool,
-            String statefile,
-            Function<List<String>, Reply> commands) {
+    /** @param members returns the member, and may wait for its start */
+    public HostPage(Supplier<Member> members, PoolFile file, Function<List<String>, Reply> commands) {
 
         this.commands = commands;
-        this.source = source;
-        this.metrics = metrics;
-        this.pool = pool;
-        this.statefile = statefile;
+        this.members = members;
+        this.file = file;
     }
 
     /** Returns the page's JSON for a pool in which no host answers. */
@@ -58,15 +51,23 @@ public final class HostPage implements PageSource {
     @Override
     public synchronized String picture(String knownVms) {
         if (last == null || System.nanoTime() - dueNanos >= 0) {
+            Member source = members.get();
             PoolView view = source.view().join();
+            PoolConfig pool = configOf(source);
+            String statefile = StatefileDisk.words(file.with(pool).statefile());
             long begun = System.nanoTime();
-            last = new PageJson(view, pool, statefile, source::failoverTime, failovers(), events());
+            last = new PageJson(view, pool, statefile, source::failoverTime, failovers(source), events(source));
             dueNanos = begun + Math.max(FRESH_NANOS, IDLE_FACTOR * (System.nanoTime() - begun));
         }
         return last.text(knownVms);
     }
 
-    private List<PageJson.Item> failovers() {
+    private PoolConfig configOf(Member source) {
+        boolean hasFoundPool = !source.hosts().isEmpty();
+        return hasFoundPool ? source.config() : file.pool();
+    }
+
+    private static List<PageJson.Item> failovers(Member source) {
         return newest(
                 FAILOVERS,
                 source.journal().failovers().stream()
@@ -75,7 +76,7 @@ public final class HostPage implements PageSource {
     }
 
     /** Problems have their own list. */
-    private List<PageJson.Item> events() {
+    private static List<PageJson.Item> events(Member source) {
         Map<Boolean, List<PageJson.Item>> byVm = source.journal().history().stream()
                 .filter(event -> !(event instanceof JournalEvent.ProblemEvent))
                 .collect(Collectors.partitioningBy(
@@ -98,7 +99,7 @@ public final class HostPage implements PageSource {
 
     @Override
     public String metrics() {
-        return metrics.get();
+        return members.get().metrics().join();
     }
 
     @Override

@@ -1,9 +1,7 @@
 package dev.liveset.tools.lab;
 
 import dev.liveset.HostConfig;
-import dev.liveset.HostId;
 import dev.liveset.LivesetException;
-import dev.liveset.PoolConfig;
 import dev.liveset.daemon.commands.ConfigChanges;
 import dev.liveset.daemon.commands.ControlHandler;
 import dev.liveset.daemon.commands.VmVerbs;
@@ -28,9 +26,7 @@ import dev.liveset.io.KeeperConfig;
 import dev.liveset.io.KeeperWatchdog;
 import dev.liveset.io.ProcessGroup;
 import dev.liveset.member.Member;
-import dev.liveset.member.MemberState;
 import dev.liveset.member.support.MemberAccess;
-import dev.liveset.member.support.MemberHooks;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.UdpHeartbeatChannel;
 import dev.liveset.runtime.host.HostBuilder;
@@ -87,8 +83,6 @@ public final class LabHost {
     private final Cables cables = new Cables();
     private final OutputQueue outbox = new OutputQueue(new PrintStream(System.out, false, StandardCharsets.UTF_8));
     private final MessageOutput output = new MessageOutput(outbox);
-    /** Null before the first start. */
-    private volatile HostRuntime agent;
 
     private LabHost() {}
 
@@ -116,7 +110,7 @@ public final class LabHost {
                 null,
                 VmBackend.Mode.DAEMON);
         Member member = start(file, vms, machine);
-        new LabOrders(file.pool(), () -> agent, cables, outbox, page(member, file, vms)).follow(System.in);
+        new LabOrders(file.pool(), () -> agentOf(member), cables, outbox, page(member, file, vms)).follow(System.in);
         machine.kill(); // The input ends when the lab is killed.
     }
 
@@ -142,23 +136,20 @@ public final class LabHost {
                         .bootId(bootId)
                         .vmDeadlines(vms.deadlines())
                         .monitoring(vms.monitoring()));
-        return MemberAccess.start(builder, null, new MemberHooks() {
-            @Override
-            public HostId identify(PoolConfig pool) {
-                return self.id();
-            }
+        return builder.retryIf(failure -> {
+                    output.stopped(failure.code(), failure.getMessage());
+                    return true;
+                })
+                .start();
+    }
 
-            @Override
-            public void starts(HostRuntime next) {
-                agent = next;
-            }
-
-            @Override
-            public boolean startsAgain(HostRuntime last, LivesetException failure) {
-                output.stopped(failure.code(), failure.getMessage());
-                return true;
-            }
-        });
+    /** Returns null before the first start. */
+    private static HostRuntime agentOf(Member member) {
+        try {
+            return MemberAccess.of(member).host();
+        } catch (LivesetException e) {
+            return null;
+        }
     }
 
     /** The page gives the same commands as that of a daemon. */
@@ -166,18 +157,14 @@ public final class LabHost {
         LegacyStartList noStarts = new LegacyStartList(stateDirectory);
         ControlHandler handler = new ControlHandler(
                 () -> member.problem().orElse(""),
-                () -> member.state() == MemberState.ONLINE,
-                () -> MemberAccess.of(member).status().isPresent(),
                 new VmVerbs(file, vms.ids(file.pool()), vms::definedMemoryMib, noStarts),
                 vms,
                 new ConfigChanges(file),
                 noStarts,
                 (verb, request) -> Reply.done(""));
         return new HostPage(
-                member,
-                () -> member.metrics().join(),
-                file.pool(),
-                StatefileDisk.words(file.statefile()),
+                () -> member,
+                file,
                 words -> handler.answer(
                         member.as("the page"),
                         Stream.concat(Stream.of(Flag.TERSE.word()), words.stream())
