@@ -8,6 +8,7 @@ import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
+import dev.liveset.codec.region.Geometry;
 import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.statefile.sections.ConfigRecord;
@@ -46,7 +47,10 @@ public final class PoolReaddress {
         if (given.mode() != PoolConfig.Mode.STRICT) {
             throw invalid("A pool that includes XenServer's daemon has its addresses only in its files; edit those.");
         }
-        StatefileFormat.inspect(disk, given, keys);
+        // The file of a host that was added later lists more hosts than the disk was formatted for.
+        boolean hasSections = disk.sizeBytes() >= Geometry.AREA;
+        PoolConfig newest = hasSections ? PoolEditions.read(disk, given, keys).newest(HostSet.EMPTY) : given;
+        StatefileFormat.inspect(disk, newest, keys);
         if (StatefileDump.needsOtherKeys(disk, keys)) {
             throw invalid("The statefile is signed with another key; give the key that the hosts use.");
         }

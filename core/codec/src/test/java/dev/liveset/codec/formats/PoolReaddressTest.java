@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -154,6 +155,17 @@ class PoolReaddressTest {
         byte[] once = disk.bytes.clone();
         plan().write();
         assertArrayEquals(once, disk.bytes);
+    }
+
+    @Test
+    void shouldAcceptAFileThatListsAHostWhichWasAddedAfterTheFormatting() throws IOException {
+        Arrays.fill(disk.bytes, (byte) 0);
+        StatefileFormat.format(disk, given, 10, KEYS);
+        run(0, held, null);
+
+        new PoolReaddress(disk, given.withHost(host(2)), KEYS, MOVED).write();
+
+        assertEquals(List.of(address("198.51.100.2", 7)), found().host(1).addresses());
     }
 
     @Test
