@@ -1,5 +1,7 @@
 package dev.liveset.runtime.host;
 
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.runtime.calls.VmSurvey;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -55,6 +57,7 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
 
     private final HostSpec spec;
+    private final boolean inspectsVms;
     private final Machine machine;
     private final int self;
     private final String name;
@@ -72,6 +75,7 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
 
     HostRuntime(HostSpec spec, Machine machine, int self) {
         this.spec = spec;
+        inspectsVms = managesVms() && VmSurvey.isInspectedBy(spec.hypervisor());
         this.machine = machine;
         this.self = self;
         name = spec.pool().host(self).name();
@@ -283,6 +287,15 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     /** See {@link Hypervisor#runningOn}. It may block. */
     public Set<VmId> runningOn(HostConfig other) throws Exception {
         return spec.hypervisor().runningOn(other);
+    }
+
+    /** Whether this host reports what {@link dev.liveset.recovery.Hypervisor#inspect} says about the pool's VMs. */
+    public boolean inspectsVms() {
+        return inspectsVms;
+    }
+
+    public FailoverPlanner planner() {
+        return spec.planner();
     }
 
     /** Whether Liveset keeps a table of the pool's VMs. */

@@ -1,5 +1,6 @@
 package dev.liveset.recovery.regions;
 
+import dev.liveset.recovery.settings.Inspection;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
@@ -19,6 +20,10 @@ public enum VmNote {
     RESIZE(Resize.KEY),
     /** The resources that the VM will use from its next start on, while it has more. */
     NEXT_RESOURCES(Resize.RESOURCES_KEY),
+    /** A {@code protect} has added the VM, which has yet to be judged. */
+    OFFERED(Inspection.OFFERED_KEY),
+    /** The hosts that have yet to inspect a new VM. */
+    UNINSPECTED(Inspection.AWAITED_KEY),
     /** Where the VM has failed. */
     FAILED("failed"),
     /** The source of a move, which the assignment no longer names once the move has turned. */
