@@ -48,8 +48,7 @@ class AdmissionPropertiesTest {
 
     @Provide
     Arbitrary<Vm> vm() {
-        return Combinators.combine(
-                        Arbitraries.of(1, 2, 3, 5, 8), Arbitraries.of(0, 1, 4), Arbitraries.of(Wish.class))
+        return Combinators.combine(Arbitraries.of(1, 2, 3, 5, 8), Arbitraries.of(0, 1, 4), Arbitraries.of(Wish.class))
                 .as(Vm::new);
     }
 
@@ -211,7 +210,8 @@ class AdmissionPropertiesTest {
             cloud.pool.run(Duration.ofSeconds(10));
             assertEquals(isAccepted, cloud.pool.hostOf(cloud.last()).isPresent());
         }
-        try (Cloud cloud = Cloud.of(new Layout(layout.hostGib.subList(0, 2), List.of(new Vm(2, 1, Wish.NONE)), false))) {
+        try (Cloud cloud =
+                Cloud.of(new Layout(layout.hostGib.subList(0, 2), List.of(new Vm(2, 1, Wish.NONE)), false))) {
             cloud.failLastHost();
             CommandResult result = cloud.protect(vm).orThrow();
             assertTrue(result.warning().isPresent(), result::toString);
@@ -219,7 +219,8 @@ class AdmissionPropertiesTest {
     }
 
     @Property
-    void shouldJudgeANewVmSoonAfterTheHostsHaveInspectedIt(@ForAll("layout") Layout layout, @ForAll boolean isOneSilent) {
+    void shouldJudgeANewVmSoonAfterTheHostsHaveInspectedIt(
+            @ForAll("layout") Layout layout, @ForAll boolean isOneSilent) {
         try (Cloud cloud = Cloud.of(new Layout(layout.hostGib, layout.vms, false))) {
             if (isOneSilent) {
                 cloud.pool.play("power-off h" + layout.hostGib.size());

@@ -130,7 +130,8 @@ class NewVmInspectionTest extends PoolFixture {
         begin("h3", "h4");
         VmSpec vm = VmSpec.builder(new UUID(0, 1), "gpu").memoryMib(1024).build();
         var unused = pool.member(sender).operations().protect(vm);
-        pool.runUntil(() -> MemberAccess.of(pool.member("h3")).host().status().table().find(vm.vm()) != null);
+        pool.runUntil(
+                () -> MemberAccess.of(pool.member("h3")).host().status().table().find(vm.vm()) != null);
         pool.play("power-off " + sender);
         pass(120);
         assertTrue(pool.hostOf(vm.vm().uuid()).isEmpty());

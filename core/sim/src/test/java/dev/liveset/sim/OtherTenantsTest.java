@@ -125,6 +125,29 @@ class OtherTenantsTest extends PoolFixture {
     }
 
     @Test
+    void shouldImportVmsThatFitOnlyInOneLayoutAndWarnASmallerPool() {
+        begin(2);
+        done(operations().tolerate(0));
+        List<Integer> sizes = List.of(32, 32, 24, 20, 20);
+        IntStream.range(0, 5).forEach(at -> start("vm" + at, sizes.get(at), at < 2 ? "h1" : "h2"));
+        List<String> export = pool.await(operations().export()).lines().toList();
+        pool.close();
+
+        begin(2);
+        assertEquals(
+                Optional.empty(),
+                pool.await(operations().restore(export)).orThrow().warning());
+        pass(10);
+        assertTrue(vms.keySet().stream().noneMatch(vm -> at(vm).isEmpty()));
+        pool.close();
+
+        begin(1);
+        assertEquals(
+                Optional.of(Reason.NO_ROOM),
+                pool.await(operations().restore(export)).warning());
+    }
+
+    @Test
     void shouldJudgeAnImportIntoAPoolThatRunsOtherVms() {
         begin(2);
         start("theirs", 40, "h1");

@@ -1,6 +1,5 @@
 package dev.liveset.runtime.calls;
 
-import java.util.function.BiFunction;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolStatus;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -59,8 +59,10 @@ final class NewVmSurvey {
         reports.keySet().retainAll(awaited.stream().map(VmRecord::vm).collect(Collectors.toSet()));
         List<VmRecord> due =
                 awaited.stream().filter(vm -> !reports.containsKey(vm.vm())).toList();
-        long underWay =
-                reports.values().stream().filter(one -> !one.isDone()).distinct().count();
+        long underWay = reports.values().stream()
+                .filter(one -> !one.isDone())
+                .distinct()
+                .count();
         int done = 0;
         for (; done < due.size() && underWay < MOST_REPORTS; underWay++) {
             done += report(due.subList(done, due.size()), status.host());
@@ -73,7 +75,8 @@ final class NewVmSurvey {
         StringBuilder text = new StringBuilder();
         int count = 0;
         for (; count < vms.size() && text.length() < MOST_REPORT_CHARS; count++) {
-            text.append(count == 0 ? "" : ",").append(inspect(vms.get(count), host).format());
+            text.append(count == 0 ? "" : ",")
+                    .append(inspect(vms.get(count), host).format());
         }
         CompletableFuture<CommandResult> answer =
                 commands.apply(PoolCommand.editHost(host, new Attributes(Inspection.REPORT_KEY + "=" + text)));

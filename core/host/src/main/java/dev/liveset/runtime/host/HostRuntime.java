@@ -1,7 +1,5 @@
 package dev.liveset.runtime.host;
 
-import dev.liveset.failover.FailoverPlanner;
-import dev.liveset.runtime.calls.VmSurvey;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.LivesetException;
@@ -12,6 +10,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.step.Command;
 import dev.liveset.agent.step.Event;
 import dev.liveset.agent.step.PoolStatus;
+import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.fencing.Watchdog;
 import dev.liveset.internal.DelayLimit;
 import dev.liveset.observer.Fate;
@@ -20,6 +19,7 @@ import dev.liveset.recovery.Hypervisor;
 import dev.liveset.runtime.HostEnd;
 import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.ToldVerdict;
+import dev.liveset.runtime.calls.VmSurvey;
 import dev.liveset.runtime.disk.HostDisks;
 import dev.liveset.runtime.fate.FateAnswers;
 import dev.liveset.runtime.fate.MasterAnswers;

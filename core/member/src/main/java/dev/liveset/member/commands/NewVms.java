@@ -57,7 +57,8 @@ final class NewVms {
         } else if (command instanceof PoolCommand.Protect protect) {
             return inTurn(command, true, () -> protect(protect.vm(), 1));
         } else if (command instanceof PoolCommand.AddVm add) {
-            return inTurn(command, true, () -> commands.submitUntilRead(PoolCommand.add(Inspection.askedFor(add.vm()))));
+            return inTurn(
+                    command, true, () -> commands.submitUntilRead(PoolCommand.add(Inspection.askedFor(add.vm()))));
         } else if (command instanceof PoolCommand.StartVm start) {
             return inTurn(command, true, () -> start(start));
         }
@@ -115,7 +116,8 @@ final class NewVms {
         return commands.submitUntilRead(new PoolCommand.Protect(Inspection.askedFor(vm)))
                 .thenCompose(result -> {
                     if (result.status() == Status.REFUSED && round > 1) {
-                        return await(vm.vm(), stored -> stored == null, READ_NANOS).thenApply(any -> result);
+                        return await(vm.vm(), stored -> stored == null, READ_NANOS)
+                                .thenApply(any -> result);
                     }
                     VmRecord stored = find(vm.vm());
                     boolean isJudged = stored != null && !Inspection.isOffered(stored);
@@ -126,7 +128,10 @@ final class NewVms {
                     return (round == MOST_ROUNDS
                                     ? commands.submitUntilRead(new PoolCommand.StartVm(vm.vm(), -1))
                                     : awaitInspection(vm.vm()).thenCompose(any -> protect(vm, round + 1)))
-                            .thenApply(later -> later.status() == Status.DONE && result.warning().isPresent() ? result : later);
+                            .thenApply(later -> later.status() == Status.DONE
+                                            && result.warning().isPresent()
+                                    ? result
+                                    : later);
                 });
     }
 

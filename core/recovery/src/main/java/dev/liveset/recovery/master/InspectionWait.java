@@ -1,6 +1,5 @@
 package dev.liveset.recovery.master;
 
-import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Attribute;
@@ -10,6 +9,7 @@ import dev.liveset.recovery.regions.VmNote;
 import dev.liveset.recovery.settings.Inspection;
 import dev.liveset.recovery.settings.Resize;
 import dev.liveset.recovery.support.WakeTime;
+import dev.liveset.recovery.table.PoolCommand;
 import dev.liveset.recovery.table.RecoveryView;
 import java.util.HashMap;
 import java.util.List;
@@ -43,8 +43,12 @@ final class InspectionWait {
             return false;
         }
         VmId vm = protect.vm().vm();
-        boolean waits = Inspection.isAskedFor(protect.vm()) && table.notes(VmNote.UNINSPECTED).containsKey(vm);
-        return table.notes(VmNote.OFFERED).containsKey(vm) && !waits && !table.find(vm).desiredRunning() && table.find(vm).assignment() == null;
+        boolean waits = Inspection.isAskedFor(protect.vm())
+                && table.notes(VmNote.UNINSPECTED).containsKey(vm);
+        return table.notes(VmNote.OFFERED).containsKey(vm)
+                && !waits
+                && !table.find(vm).desiredRunning()
+                && table.find(vm).assignment() == null;
     }
 
     void begin(VmId vm, RecoveryView view) {
@@ -68,11 +72,13 @@ final class InspectionWait {
     private void store(VmRecord vm, int host, Inspection found, RecoveryView view) {
         VmRecord sized = found.largerMib() > vm.memoryMib() ? Resize.withMemory(vm, found.largerMib()) : vm;
         String unfit = vm.attributes().get(Attribute.CANNOT_START_ON);
-        boolean isNews = found.hasObstacle() && !HostSet.contains(vm.attributes().hosts(Attribute.CANNOT_START_ON), host);
+        boolean isNews =
+                found.hasObstacle() && !HostSet.contains(vm.attributes().hosts(Attribute.CANNOT_START_ON), host);
         Attributes after = isNews
                 ? vm.attributes().with(Attribute.CANNOT_START_ON, unfit + (unfit.isEmpty() ? "" : ",") + host)
                 : vm.attributes();
-        boolean fits = !isNews || attributeCheck.refusal(Attribute.Scope.VM, vm.attributes(), after, false, view) == null;
+        boolean fits =
+                !isNews || attributeCheck.refusal(Attribute.Scope.VM, vm.attributes(), after, false, view) == null;
         table.put(fits ? sized.withAttributes(after) : sized);
     }
 

@@ -1,6 +1,5 @@
 package dev.liveset.recovery.regions;
 
-import dev.liveset.recovery.settings.Inspection;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
@@ -8,6 +7,7 @@ import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.moves.PowerCut;
 import dev.liveset.recovery.moves.UplinkNote;
+import dev.liveset.recovery.settings.Inspection;
 import dev.liveset.recovery.settings.Resize;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
