@@ -70,7 +70,7 @@ final class ChangeCost {
         PoolOperations operations = member.operations();
         operations
                 .restore(IntStream.range(0, vms)
-                        .mapToObj(vm -> (vm(vm) + " memory=256 to-run=yes name=vm" + vm + " " + settings).strip())
+                        .mapToObj(vm -> (vm(vm) + " memory=256 to-run=yes " + settings).strip() + " name=vm" + vm)
                         .toList())
                 .join()
                 .orThrow();
