@@ -1,5 +1,7 @@
 package dev.liveset.replay;
 
+import dev.liveset.failover.search.LabelMap;
+import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolTable;
 import java.lang.reflect.Array;
@@ -37,6 +39,10 @@ public final class ImageWriter {
     public static final Set<Class<?>> MAPS = Set.of(HashMap.class, LinkedHashMap.class, TreeMap.class);
 
     private static final int SMALL = 1024;
+    private static final List<Field> LABEL_FIELDS = List.of(
+            ClassShape.field(Attributes.class, "labels"),
+            ClassShape.field(Attributes.class, "requires"),
+            ClassShape.field(LabelMap.class, "text"));
 
     private final Pseudonyms pseudonyms;
     private ByteBuffer out = ByteBuffer.allocate(SMALL).order(ByteOrder.LITTLE_ENDIAN);
@@ -236,6 +242,10 @@ public final class ImageWriter {
             room(Double.BYTES).putDouble(field.getDouble(of));
         } else if (type.isPrimitive()) {
             throw new IllegalStateException("no image has a " + type + ", as " + field + " is");
+        } else if (pseudonyms != null && type == String.class && LABEL_FIELDS.contains(field)) {
+            String list = (String) field.get(of);
+            mark(ObjectTag.TEXT);
+            text(list.isEmpty() ? list : pseudonyms.coverLabels(list));
         } else {
             write(field.get(of), ofVms);
         }

@@ -1,5 +1,6 @@
 package dev.liveset.replay;
 
+import dev.liveset.failover.search.LabelMap;
 import dev.liveset.recovery.VmSpec;
 import dev.liveset.recovery.moves.MobilityNote;
 import java.nio.charset.StandardCharsets;
@@ -7,9 +8,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /**
  * Replaces VM names, and text about VMs, with pseudonyms. Equal texts get the same pseudonym for as long as one agent
@@ -18,6 +21,7 @@ import java.util.Map;
 final class Pseudonyms {
     private static final int SECRET_BYTES = 16;
     private static final int MARK_BYTES = 6;
+    private static final int SHORTEST_COVERED = 3;
 
     /** More than the VMs of the largest pool, whose names would otherwise be hashed again for every table. */
     private static final int MOST_KNOWN = 100_000;
@@ -52,6 +56,26 @@ final class Pseudonyms {
             int size = words.getBytes(StandardCharsets.UTF_8).length;
             return (cover(words) + ".".repeat(size)).substring(0, size);
         });
+    }
+
+    /**
+     * Hides the values in a list of labels. Each keeps its size, and equal ones stay equal, so that a replay finds the same
+     * hosts and the same room. The shortest values stay, because their pseudonyms would collide.
+     */
+    synchronized String coverLabels(String list) {
+        StringJoiner covered = new StringJoiner(LabelMap.SEPARATOR);
+        for (String pair : list.split(LabelMap.SEPARATOR, -1)) {
+            int begin = pair.indexOf('=') + 1;
+            byte[] value = pair.substring(begin).getBytes(StandardCharsets.UTF_8);
+            if (begin == 0 || value.length < SHORTEST_COVERED) {
+                covered.add(pair);
+            } else {
+                digest.update(secret);
+                String mark = Base64.getEncoder().encodeToString(Arrays.copyOf(digest.digest(value), MARK_BYTES));
+                covered.add(pair.substring(0, begin) + (mark + ".".repeat(value.length)).substring(0, value.length));
+            }
+        }
+        return covered.toString();
     }
 
     private String mark(String text) {

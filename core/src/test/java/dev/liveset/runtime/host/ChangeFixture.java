@@ -59,7 +59,7 @@ final class ChangeFixture implements AutoCloseable {
     private static final long CYCLE_NANOS = 100_000_000L;
 
     static final class Disk implements StatefileVdi {
-        final byte[] bytes = new byte[2 << 20];
+        final byte[] bytes = new byte[4 << 20];
         boolean fails;
 
         @Override

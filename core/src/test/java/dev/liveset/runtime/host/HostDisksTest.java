@@ -47,7 +47,7 @@ class HostDisksTest {
     private final Disk next = new Disk();
 
     private static final class Disk implements StatefileVdi {
-        final byte[] bytes = new byte[2 << 20];
+        final byte[] bytes = new byte[4 << 20];
         boolean fails;
         boolean losesWrites;
 
