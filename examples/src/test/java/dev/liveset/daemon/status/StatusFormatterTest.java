@@ -22,6 +22,7 @@ import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.VmView;
 import dev.liveset.member.view.PaperViews;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
@@ -141,6 +142,24 @@ class StatusFormatterTest {
 
     private String text() {
         return new StatusFormatter(view()).status(false);
+    }
+
+    @Test
+    void shouldListOnlyTheVmsWithTheGivenLabelsAndKeepThemText() {
+        vm(WEB, "web", 256, 0);
+        vm(DB, "db", 256, 0);
+        vms.set(
+                1,
+                vms.get(1)
+                        .withAttributes(
+                                Attributes.parse(Attribute.Scope.VM, List.of("labels=id=007,note=a b"), host -> -1)));
+        StatusFormatter formatter = new StatusFormatter(view());
+
+        String listed = formatter.vms(Map.of("id", "007"));
+
+        assertTrue(listed.contains("id=007,note=a%20b") && !listed.contains("web"), listed);
+        assertEquals("No VM has these labels.\n", formatter.vms(Map.of("id", "7")));
+        assertTrue(formatter.vmsJson(Map.of()).matches("(?s).*\"id\": ?\"007\",\\s*\"note\": ?\"a b\".*"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.liveset.member.JournalEvent;
 import dev.liveset.member.history.Notices;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.AutoMoves;
@@ -141,6 +142,9 @@ public record CommandText(PoolConfig pool, PoolStatus status, long nowMillis) {
         Stream.of(changes.text().split(" ", -1))
                 .filter(pair -> pair.endsWith("="))
                 .forEach(pair -> pairs.add(pair + "none"));
+        Stream.of(Attribute.LABELS, Attribute.REQUIRES, Attribute.RESOURCES)
+                .filter(changes::clears)
+                .forEach(list -> pairs.add(list.key() + "=none"));
         return String.join(" ", pairs);
     }
 

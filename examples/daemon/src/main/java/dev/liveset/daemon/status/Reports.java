@@ -1,4 +1,5 @@
 package dev.liveset.daemon.status;
+import dev.liveset.LivesetException;
 
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
@@ -6,6 +7,7 @@ import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
+import dev.liveset.recovery.table.LabelList;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
@@ -46,12 +48,21 @@ public final class Reports {
         boolean json = request.json();
         String text = switch (verb) {
             case WHY -> why(request, pool, view);
-            case VM_LIST -> json ? status.vmsJson() : status.vms();
-            case HOST_LIST -> json ? status.hostsJson() : status.hosts();
+            case VM_LIST -> json ? status.vmsJson(labels(request)) : status.vms(labels(request));
+            case HOST_LIST -> json ? status.hostsJson(labels(request)) : status.hosts(labels(request));
             case HA_MAX -> status.max(json);
             default -> json ? status.statusJson() : status.status(request.has(Flag.VERBOSE)) + advice(pool);
         };
         return Reply.done(text.stripTrailing());
+    }
+
+    private static Map<String, String> labels(Request request) {
+        for (String pair : request.arguments()) {
+            if (!pair.matches("(?s)[^+=-][^=]*=.*")) {
+                throw LivesetException.invalid("'" + pair + "' is no label; write KEY=VALUE.");
+            }
+        }
+        return LabelList.pairs(LabelList.LABELS.parse(String.join(",", request.arguments())));
     }
 
     /** The status does not depend on the advice, which can take long in a large pool. */

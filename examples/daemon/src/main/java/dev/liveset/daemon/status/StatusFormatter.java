@@ -1,4 +1,5 @@
 package dev.liveset.daemon.status;
+import dev.liveset.recovery.Attribute;
 
 import dev.liveset.HostId;
 import dev.liveset.daemon.support.JsonText;
@@ -71,7 +72,7 @@ public final class StatusFormatter {
             }
         }
         boolean fits = view.hosts().size() <= HOSTS_IN_STATUS;
-        return text + "\n" + (fits ? hosts() : "To list the hosts: liveset host list\n") + otherGuests();
+        return text + "\n" + (fits ? hostTable(view.hosts(), false) : "To list the hosts: liveset host list\n") + otherGuests();
     }
 
     private String otherGuests() {
@@ -230,11 +231,25 @@ public final class StatusFormatter {
                 : "Unknown: the statefile is not responding.";
     }
 
-    public String hosts() {
+    /** Lists the hosts that have these labels. */
+    public String hosts(Map<String, String> labels) {
+        List<HostView> hosts = view.hosts(labels);
+        return hosts.isEmpty() && !labels.isEmpty() ? "No host has these labels.\n" : hostTable(hosts, true);
+    }
+
+    private String hostTable(List<HostView> hosts, boolean showsLabels) {
         TextTable table = new TextTable("HOST", "STATE", "VMS", "MEMORY FOR VMS", "");
-        for (HostView host : view.hosts()) {
+        for (HostView host : hosts) {
             long memory = host.memoryMib().orElse(-1);
-            String rack = host.rack().isEmpty() ? "" : "rack " + host.rack();
+            StringJoiner more = new StringJoiner(", ");
+            Map<String, Long> used = host.usedResources();
+            host.resources().forEach((name, all) -> more.add(used.getOrDefault(name, 0L) + " of " + all + " " + name));
+            if (!host.rack().isEmpty()) {
+                more.add("rack " + host.rack());
+            }
+            if (showsLabels && !host.labels().isEmpty()) {
+                more.add("labels " + PlainText.of(host.settings().get(Attribute.HOST_LABELS.key())));
+            }
             table.add(
                     host.name(),
                     word(host.state())
@@ -243,14 +258,20 @@ public final class StatusFormatter {
                             + (host.isMaster() ? ", master" : ""),
                     Integer.toString(host.vms().size()),
                     memory < 0 ? "?" : amount(host.usedMemoryMib()) + " of " + amount(memory),
-                    (rack + (host.id().equals(view.observer()) ? " (this host)" : "")).strip());
+                    (more + (host.id().equals(view.observer()) ? " (this host)" : "")).strip());
         }
         return table.toString();
     }
 
-    public String vms() {
-        TextTable table = new TextTable("VM", "STATE", "HOST", "MEMORY", "PROTECTION", "ORDER");
-        for (VmView vm : view.vms()) {
+    /** Lists the VMs that have these labels. */
+    public String vms(Map<String, String> labels) {
+        List<VmView> vms = view.vms(labels);
+        if (vms.isEmpty() && !labels.isEmpty()) {
+            return "No VM has these labels.\n";
+        }
+        boolean hasLabels = vms.stream().anyMatch(vm -> !vm.labels().isEmpty());
+        TextTable table = new TextTable("VM", "STATE", "HOST", "MEMORY", "PROTECTION", "ORDER", hasLabels ? "LABELS" : "");
+        for (VmView vm : vms) {
             table.add(
                     PlainText.of(vm.name()),
                     word(vm.state()),
@@ -259,7 +280,8 @@ public final class StatusFormatter {
                             ? amount(vm.memoryMib())
                             : amount(vm.presentMemoryMib()) + " -> " + amount(vm.memoryMib()),
                     protection(vm),
-                    Integer.toString(vm.order()));
+                    Integer.toString(vm.order()),
+hasLabels ? PlainText.of(vm.settings().getOrDefault(Attribute.LABELS.key(), "")) : "");
         }
         String warning =
                 view.knowsVmStates() ? "" : "The statefile is not responding, so HOST is where each VM is assigned.\n";
@@ -316,8 +338,8 @@ public final class StatusFormatter {
         return one;
     }
 
-    public String hostsJson() {
-        return JsonText.of(view.hosts().stream().map(StatusFormatter::hostMap).toList());
+    public String hostsJson(Map<String, String> labels) {
+        return JsonText.of(view.hosts(labels).stream().map(StatusFormatter::hostMap).toList());
     }
 
     private static Map<String, Object> hostMap(HostView host) {
@@ -333,18 +355,27 @@ public final class StatusFormatter {
         one.put("off", host.isTakenOut());
         one.put("maintenance", host.isInMaintenance());
         one.put("settings", pairs(host.settings()));
+        putUnlessEmpty("labels", host.labels(), one);
+        putUnlessEmpty("resources", host.resources(), one);
+        putUnlessEmpty("used_resources", host.usedResources(), one);
         one.put("armed", host.armed().orElse(null));
         one.put("memory_mib", host.memoryMib().isPresent() ? host.memoryMib().getAsLong() : null);
         one.put("vms", host.vms().stream().map(VmView::name).toList());
         return one;
     }
 
+    private static void putUnlessEmpty(String key, Map<String, ?> values, Map<String, Object> into) {
+        if (!values.isEmpty()) {
+            into.put(key, values);
+        }
+    }
+
     private static List<String> pairs(Map<String, String> settings) {
         return settings.entrySet().stream().map(Object::toString).toList();
     }
 
-    public String vmsJson() {
-        return JsonText.of(view.vms().stream().map(StatusFormatter::vmMap).toList());
+    public String vmsJson(Map<String, String> labels) {
+        return JsonText.of(view.vms(labels).stream().map(StatusFormatter::vmMap).toList());
     }
 
     public static Map<String, Object> vmMap(VmView vm) {
@@ -374,6 +405,8 @@ public final class StatusFormatter {
         one.put("always_apart", vm.isAlwaysApart());
         one.put("stays_down", vm.staysDown());
         one.put("settings", pairs(vm.settings()));
+        putUnlessEmpty("labels", vm.labels(), one);
+        putUnlessEmpty("resources", vm.resources(), one);
         return one;
     }
 }
