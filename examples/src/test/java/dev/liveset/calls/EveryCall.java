@@ -54,6 +54,8 @@ final class EveryCall {
                 "rebalance",
                 "vm list",
                 "--json vm list",
+"vm list tenant=t1",
+"host list zone=b",
                 "vm show vm1",
                 "vm show vn1",
                 "vm export",
@@ -92,6 +94,7 @@ final class EveryCall {
         all.commands(
                 "vm add extra 256 MiB",
                 "vm set extra order=2",
+"vm set extra labels=+tenant=t2",
                 "vm put extra order=3",
                 "--wait vm start extra h1",
                 "--wait vm restart extra",
@@ -99,6 +102,7 @@ final class EveryCall {
                 "--wait vm stop extra",
                 "vm remove extra",
                 "host set h4 rack=b",
+"host set h4 labels=zone=b resources=cpus=8",
                 "host uncordon h4",
                 "host cordon h4",
                 "ha off",
@@ -127,6 +131,7 @@ final class EveryCall {
     private void poolQuestions() {
         add("id", client::id);
         join("view", client::view);
+        join("view, and its VMs with a label", () -> client.view().thenApply(view -> view.vms(Map.of("tenant", "t1"))));
         join("watch, to the first view", () -> {
             CompletableFuture<Object> first = new CompletableFuture<>();
             var watch = client.watch(Duration.ofMinutes(1), (before, view) -> first.complete(view));
@@ -170,6 +175,9 @@ final class EveryCall {
                 () -> operations.protect(
                         VmSpec.builder(extra, "extra").memoryMib(256).build()));
         join("update", () -> operations.update(extra, spec -> spec.order(2)));
+        join("update, of a label", () -> operations.update(extra, spec -> spec.label("tenant", "t1")));
+        join("labelHost", () -> operations.labelHost(host(4), "zone", "a"));
+        join("setHostResource", () -> operations.setHostResource(host(4), "cpus", 4));
         join("setVm", () -> operations.setVm(extra, Map.of("order", "3")));
         join("start", () -> operations.start(extra, host(1)).done());
         join("restart", () -> operations.restart(extra).done());
