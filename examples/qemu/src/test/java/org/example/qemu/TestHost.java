@@ -42,7 +42,7 @@ final class TestHost {
                 new QemuHypervisor(shared, shared.resolve("h" + self), Site.address(self, port), QemuHost.tls(shared));
         Member member = Member.builder()
                 .statefile(shared.resolve("statefile").toString())
-                .createIfMissing("test", hosts, TimingPresets.from(Duration.ofSeconds(8)))
+                .createIfMissing("test", hosts, TimingPresets.from(Duration.ofSeconds(8)), 10)
                 .self(hosts.get(self - 1))
                 .directory(shared.resolve("state" + self))
                 .watchdog(() -> KeeperWatchdog.start(KeeperConfig.guarding(machine), shared.resolve("keeper" + self)))

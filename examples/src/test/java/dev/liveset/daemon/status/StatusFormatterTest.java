@@ -477,7 +477,7 @@ class StatusFormatterTest {
         vm(WEB, "web \"1\"", 512, 0);
         host(0, true, runs(WEB, 0));
         StatusFormatter answers = new StatusFormatter(view());
-        assertTrue(answers.vmsJson()
+        assertTrue(answers.vmsJson(Map.of())
                 .startsWith("[{\"name\":\"web \\\"1\\\"\",\"uuid\":\"" + WEB + "\",\"state\":\"runs\""));
         String json = answers.statusJson();
         assertTrue(json.contains("\"ha_plan_exists_for\":2,\"troubles\":[]"), json);

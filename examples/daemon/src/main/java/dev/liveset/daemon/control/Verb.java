@@ -41,7 +41,10 @@ public enum Verb {
             Exits with 1 if the program is missing or fails.
             Any host can become master and send alerts, so run this on every host."""),
 
-    VM_LIST(Needs.VMS, "vm list [LABEL=VALUE]...", "Lists the VMs with their state and host: all, or those with these labels."),
+    VM_LIST(
+            Needs.VMS,
+            "vm list [LABEL=VALUE]...",
+            "Lists the VMs with their state and host: all, or those with these labels."),
     VM_SHOW(
             Needs.VMS,
             "vm show VM...",
@@ -78,7 +81,8 @@ public enum Verb {
             "vm-migrate " + Xe.VM + " host|host-uuid live=true force=false copy=false"),
     VM_EXPORT(Needs.VMS, "vm export", "Prints all VMs and settings as a backup: liveset vm export > vms.txt"),
 
-    HOST_LIST(Needs.POOL, "host list [LABEL=VALUE]...", "Lists the hosts of the pool: all, or those with these labels."),
+    HOST_LIST(
+            Needs.POOL, "host list [LABEL=VALUE]...", "Lists the hosts of the pool: all, or those with these labels."),
     HOST_SET(
             Needs.POOL,
             "host set HOST SETTING=VALUE...",

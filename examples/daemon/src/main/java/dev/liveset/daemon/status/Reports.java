@@ -1,6 +1,6 @@
 package dev.liveset.daemon.status;
-import dev.liveset.LivesetException;
 
+import dev.liveset.LivesetException;
 import dev.liveset.daemon.control.Flag;
 import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.control.Request;

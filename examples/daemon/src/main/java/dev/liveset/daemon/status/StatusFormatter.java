@@ -1,5 +1,4 @@
 package dev.liveset.daemon.status;
-import dev.liveset.recovery.Attribute;
 
 import dev.liveset.HostId;
 import dev.liveset.daemon.support.JsonText;
@@ -10,6 +9,7 @@ import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
 import dev.liveset.member.UpdateStatus;
 import dev.liveset.member.VmView;
+import dev.liveset.recovery.Attribute;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,7 +72,8 @@ public final class StatusFormatter {
             }
         }
         boolean fits = view.hosts().size() <= HOSTS_IN_STATUS;
-        return text + "\n" + (fits ? hostTable(view.hosts(), false) : "To list the hosts: liveset host list\n") + otherGuests();
+        return text + "\n" + (fits ? hostTable(view.hosts(), false) : "To list the hosts: liveset host list\n")
+                + otherGuests();
     }
 
     private String otherGuests() {
@@ -270,7 +271,8 @@ public final class StatusFormatter {
             return "No VM has these labels.\n";
         }
         boolean hasLabels = vms.stream().anyMatch(vm -> !vm.labels().isEmpty());
-        TextTable table = new TextTable("VM", "STATE", "HOST", "MEMORY", "PROTECTION", "ORDER", hasLabels ? "LABELS" : "");
+        TextTable table =
+                new TextTable("VM", "STATE", "HOST", "MEMORY", "PROTECTION", "ORDER", hasLabels ? "LABELS" : "");
         for (VmView vm : vms) {
             table.add(
                     PlainText.of(vm.name()),
@@ -281,7 +283,7 @@ public final class StatusFormatter {
                             : amount(vm.presentMemoryMib()) + " -> " + amount(vm.memoryMib()),
                     protection(vm),
                     Integer.toString(vm.order()),
-hasLabels ? PlainText.of(vm.settings().getOrDefault(Attribute.LABELS.key(), "")) : "");
+                    hasLabels ? PlainText.of(vm.settings().getOrDefault(Attribute.LABELS.key(), "")) : "");
         }
         String warning =
                 view.knowsVmStates() ? "" : "The statefile is not responding, so HOST is where each VM is assigned.\n";
@@ -339,7 +341,8 @@ hasLabels ? PlainText.of(vm.settings().getOrDefault(Attribute.LABELS.key(), ""))
     }
 
     public String hostsJson(Map<String, String> labels) {
-        return JsonText.of(view.hosts(labels).stream().map(StatusFormatter::hostMap).toList());
+        return JsonText.of(
+                view.hosts(labels).stream().map(StatusFormatter::hostMap).toList());
     }
 
     private static Map<String, Object> hostMap(HostView host) {
