@@ -123,7 +123,8 @@ public final class Departures {
 
     /** @param isInDoubt whether a master may have accepted an earlier attempt */
     private CompletableFuture<CommandResult> order(PoolCommand command, long deadlineNanos, boolean isInDoubt) {
-        return commands.submitPart(command).thenCompose(answer -> {
+        // The caller records the whole departure, and the wait must find the command in its first view.
+        return commands.submitNote(command).thenCompose(answer -> {
             boolean isUnknown = answer.status() == Status.UNKNOWN;
             boolean mayPass = isUnknown || (answer.status() == Status.REFUSED && answer.reason() == Reason.BUSY);
             if (mayPass && hasStatefile() && world.nanoTime() - deadlineNanos < 0) {

@@ -25,6 +25,7 @@ import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.moves.MoveStage;
 import dev.liveset.recovery.moves.Moves;
+import dev.liveset.recovery.table.CallError;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.Manifest;
 import dev.liveset.recovery.table.StopProof;
@@ -52,8 +53,20 @@ final class HostWait {
     /** Longer than the pool pauses between two attempts to move a VM. */
     private static final Duration SHORT = Duration.ofSeconds(90);
 
+    /** Covers the departure of a host that the application's scheduler has emptied already. */
+    private static final Duration BRIEF = Duration.ofSeconds(30);
     /** Covers a view that is from before the last command. */
     private static final Duration MOMENT = Duration.ofSeconds(10);
+
+    /** Why the caller waits for a host to leave. */
+    private enum Purpose {
+        /** It has given the command, and wants to learn soon if the host waits for something outside the pool. */
+        MAINTENANCE,
+        /** Like {@code MAINTENANCE}, but the master stops the VMs that cannot move. */
+        REBOOT,
+        /** It takes its next step when the pool has removed the host, and is patient. */
+        POWER_OFF
+    }
 
     /**
      * What is still missing.
@@ -96,20 +109,20 @@ final class HostWait {
     }
 
     CompletableFuture<CommandResult> untilOut() {
-        return untilGone(view -> whyNotEmpty(view, false, LONG).or(() -> whyLostVmsAreDown(view)));
+        return untilGone(view -> whyNotEmpty(view, Purpose.POWER_OFF).or(() -> whyLostVmsAreDown(view)));
     }
 
-    /** For the caller that has just given the command. It learns soon that the VMs are another scheduler's to move. */
     CompletableFuture<CommandResult> untilEmpty(boolean forReboot) {
-        return untilGone(view -> whyNotEmpty(view, forReboot, MOMENT.multipliedBy(2)));
+        return untilGone(view -> whyNotEmpty(view, forReboot ? Purpose.REBOOT : Purpose.MAINTENANCE));
     }
 
     private CompletableFuture<CommandResult> untilGone(Function<SeenPool, Optional<Lack>> judge) {
         look(view -> isOwnAndOut() ? Optional.empty() : judge.apply(view), view -> CommandResult.OK);
         // The others hear a host's goodbye before its last write, which the power must not cut off.
         Timings timings = current.config().timings();
+        long lastWriteNanos = 2 * (timings.statefileIntervalNanos() + timings.ioBoundNanos());
         return result.thenCompose(out -> new Tasks(world)
-                .atLeast(2 * (timings.statefileIntervalNanos() + timings.ioBoundNanos()))
+                .atLeast(out.status() == Status.DONE ? lastWriteNanos : 0)
                 .thenApply(any -> out));
     }
 
@@ -155,8 +168,9 @@ final class HostWait {
         return id.equals(current.id()) && current.state() == MemberState.IN_MAINTENANCE;
     }
 
-    /** @param forScheduler how long the application's scheduler gets to empty the host */
-    private Optional<Lack> whyNotEmpty(SeenPool view, boolean forReboot, Duration forScheduler) {
+    private Optional<Lack> whyNotEmpty(SeenPool view, Purpose purpose) {
+        boolean forReboot = purpose == Purpose.REBOOT;
+        boolean isPatient = purpose == Purpose.POWER_OFF;
         if (view.isStale()) {
             return lack(view.whyStale().orElseThrow(), LONG);
         }
@@ -170,7 +184,7 @@ final class HostWait {
                 .filter(vm -> vm.host() == host)
                 .map(PoolPicture.Vm::record)
                 .toList();
-        if (!picture.isIn(host)) {
+        if (!picture.isIn(host) || (!isPatient && hasJustLeft(picture))) {
             return whyVmsMayRun(picture, left)
                     .flatMap(why -> lack(
                             name + " " + why + ", so VMs may be running there"
@@ -179,16 +193,37 @@ final class HostWait {
                             MOMENT));
         } else if (!current.host().managesVms()) {
             return lack(
-                    name + " is still in the pool. It leaves when its VMs have been moved or stopped.", forScheduler);
+                    name + " is still in the pool. It leaves when its VMs have been moved or stopped.",
+                    isPatient ? LONG : BRIEF);
         } else if (left.isEmpty()) {
             return lack(name + " has not left the pool yet. Check the pool's problems.", LONG);
         }
         SeenHost shown = view.hostAt(host).orElseThrow();
         MoveReasons reasons = new MoveReasons(view);
+        boolean isHeldUp = isStuck(shown, left, reasons) || (!isPatient && cannotStopAny(picture));
+        Duration patience = isHeldUp && !forReboot ? MOMENT : LONG;
         return Optional.of(new Lack(
                 "These VMs have not left " + name + ": " + names(left) + ".",
-                !forReboot && isStuck(shown, left, reasons) ? MOMENT : LONG,
+                patience,
                 () -> MoveReasons.explain(reasons.on(shown)) + Refusal.IN_EFFECT));
+    }
+
+    /** Whether the hypervisor keeps failing to stop every VM that is leaving. The others wait for their turn. */
+    private boolean cannotStopAny(PoolPicture picture) {
+        List<PoolPicture.Vm> leaving = picture.vms().stream()
+                .filter(vm -> vm.host() == host && vm.state() != PoolPicture.VmState.RUNS)
+                .toList();
+        return !leaving.isEmpty()
+                && leaving.stream()
+                        .allMatch(vm -> CallError.ofStop(vm.record().vm())
+                                .wordsIn(picture.fitness(host))
+                                .isPresent());
+    }
+
+    /** The others may keep such a host in the liveset until its watchdog would have fired. */
+    private boolean hasJustLeft(PoolPicture picture) {
+        Manifest last = picture.manifest(host);
+        return HostSet.contains(picture.status().excluded(), host) && last != null && !last.armed();
     }
 
     private static boolean isStuck(SeenHost shown, List<VmRecord> left, MoveReasons reasons) {

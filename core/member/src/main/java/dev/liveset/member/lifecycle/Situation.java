@@ -15,7 +15,6 @@ import dev.liveset.recovery.table.PoolIntent;
  * @param schedulerHasVms whether the application's own scheduler may have VMs on this host
  * @param stored the intent on the statefile; null unless it was wanted and could be read
  * @param manifest the manifest that was wanted, or null
- * @param isFenced whether the fate of that manifest's host proves that none of its VMs is running
  */
 public record Situation(
         long nowNanos,
@@ -26,8 +25,7 @@ public record Situation(
         boolean managesVms,
         boolean schedulerHasVms,
         PoolIntent stored,
-        Manifest manifest,
-        boolean isFenced) {
+        Manifest manifest) {
     private static final int CYCLES_OF_AN_ELECTION = 12;
 
     /** What the member's agent is doing. */

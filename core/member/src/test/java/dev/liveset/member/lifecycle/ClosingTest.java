@@ -14,7 +14,7 @@ class ClosingTest {
     private final Step first = close.next(at(0, Situation.Stage.STARTING), Step.Plain.WAIT, CommandResult.OK);
 
     private static Situation at(int seconds, Situation.Stage stage) {
-        return new Situation(seconds * SECOND, stage, DrainTest.POOL, 0, null, true, false, null, null, false);
+        return new Situation(seconds * SECOND, stage, DrainTest.POOL, 0, null, true, false, null, null);
     }
 
     private Step whileBusy(int seconds, Situation.Stage stage) {

@@ -52,7 +52,7 @@ class DrainTest {
                 .table(table)
                 .claims(claims)
                 .build();
-        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, null, false);
+        Situation now = new Situation(0, Situation.Stage.ONLINE, POOL, 0, status, true, false, null, null);
         Drain drain = new Drain(0, true, MaintenanceOptions.NONE, -1);
         return drain.next(now, drain.next(now, Step.Plain.WAIT, CommandResult.OK), NOT_TAKEN);
     }
