@@ -5,6 +5,7 @@ import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
 import dev.liveset.member.Problem;
+import dev.liveset.member.support.Background;
 import dev.liveset.runtime.ToldVerdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** The journal of {@link TestPool#client}. Its followers and listeners take their cursor to the next host. */
-final class RoamingJournal extends Journal {
+final class RoamingJournal extends Journal implements Background.Source {
     private final AnyHost hosts;
     private final List<Feed> feeds = new ArrayList<>();
 
     RoamingJournal(AnyHost hosts) {
         this.hosts = hosts;
+    }
+
+    @Override
+    public Background background() {
+        return ((Background.Source) best()).background();
     }
 
     private Journal best() {

@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** A journal by its entries, which come from a member's own store or from a client's host. */
-public abstract class JournalSource extends Journal {
+public abstract class JournalSource extends Journal implements Background.Source {
     /** For so long a reader waits for news. */
     public static final Duration WAIT = Duration.ofSeconds(5);
 
@@ -64,6 +64,7 @@ public abstract class JournalSource extends Journal {
     /** Calls the watcher whenever there may be new events, while it is wanted. It must not block. */
     public abstract void onEvents(Runnable watcher, BooleanSupplier isWanted);
 
+    @Override
     public abstract Background background();
 
     /** Returns what a new follower passes each entry through, to leave out the repetitions that only it can know. */

@@ -5,6 +5,11 @@ import org.slf4j.Logger;
 
 /** The time and threads for the followers of a pool: a member's world, which may be simulated, or a client's own. */
 public interface Background {
+    /** Every pool's journal is one, so that work on any {@code Pool} can find its time. */
+    interface Source {
+        Background background();
+    }
+
     long nanoTime();
 
     /** Runs the task after the delay, or earlier if this ends meanwhile. A task that blocks delays no other. */

@@ -8,7 +8,6 @@ import dev.liveset.member.Member;
 import dev.liveset.member.Patcher;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
-import dev.liveset.member.history.JournalSource;
 import dev.liveset.member.support.Background;
 import dev.liveset.member.support.Tasks;
 import dev.liveset.member.view.SeenHost;
@@ -69,7 +68,7 @@ public final class UpdateCalls {
     }
 
     Background background() {
-        return ((JournalSource) pool.journal()).background();
+        return ((Background.Source) pool.journal()).background();
     }
 
     /** Known from the first view on. */
