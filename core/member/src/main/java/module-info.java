@@ -10,4 +10,6 @@ module dev.liveset.member {
             dev.liveset.micrometer,
             dev.liveset.sim,
             dev.liveset.linux;
+    exports dev.liveset.member.control to
+            dev.liveset.daemon;
 }

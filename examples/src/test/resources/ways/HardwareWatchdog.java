@@ -1,7 +1,7 @@
 package dev.liveset.io;
 
 import dev.liveset.fencing.Watchdog;
-import dev.liveset.io.machine.WatchdogFinding;
+import dev.liveset.io.probe.WatchdogFinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

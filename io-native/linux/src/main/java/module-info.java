@@ -1,4 +1,5 @@
 /** Adapters for Linux: block devices without the page cache, watchdogs, process groups and libvirt. */
+@SuppressWarnings("module") // The module named after "to" is compiled later.
 module dev.liveset.linux {
     requires transitive dev.liveset.host;
     requires transitive dev.liveset.member;
@@ -11,4 +12,6 @@ module dev.liveset.linux {
     exports dev.liveset.io;
     exports dev.liveset.io.libvirt;
     exports dev.liveset.io.storage;
+    exports dev.liveset.io.probe to
+            dev.liveset.daemon;
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.member.Member;
-import dev.liveset.runtime.LivesetHost;
 import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,17 +44,9 @@ class ArchitectureTest {
     private static final Set<String> PROTOCOL_AND_CODEC =
             Set.of("", "heartbeat", "statefile", "quorum", "fencing", "failover", "recovery", "agent", "codec");
 
-    /** Internal classes that only format text, use a file or run a program, and know nothing about a pool. */
-    private static final Set<String> UTILITIES = Set.of(
-            BASE + ".words.IoReason",
-            BASE + ".words.NearestWord",
-            BASE + ".words.ShellWords",
-            BASE + ".words.Words",
-            BASE + ".runtime.files.AtomicFiles",
-            BASE + ".runtime.files.PrivateFiles",
-            BASE + ".runtime.files.ProgramRun",
-            BASE + ".text.Utf8File",
-            BASE + ".runtime.threads.DaemonThreads");
+    /** The packages that the daemon may use besides the API. They know nothing about a running pool. */
+    private static final Set<String> UTILITIES =
+            Set.of("words", "spelling", "text", "runtime.files", "runtime.threads", "member.control", "io.probe");
 
     /** Utilities that use no other package of ours. */
     private static final Set<String> KNOWN_TO_ALL = Set.of("words", "runtime.threads");
@@ -604,29 +594,16 @@ class ArchitectureTest {
                         "dev.liveset.heartbeat.messages.DiskMessage$Kind"));
     }
 
-    /** The daemon is built after this module, so its sources are read. */
+    /** The daemon is a module, so the compiler refuses it every other package that is not API. */
     @Test
-    void shouldGiveTheDaemonsStatusPageAlertsAndCommandsOnlyTheDocumentedApi() throws Exception {
-        Set<String> api =
-                ExportedTypes.ALL.stream().map(Class::getCanonicalName).collect(Collectors.toSet());
-        api.remove(LivesetHost.class.getName()); // They ask the member, never its agent.
-        api.addAll(UTILITIES);
-        Pattern use = Pattern.compile("dev\\.liveset\\.(?!daemon\\.)[\\w.]+|member\\s*\\.host\\(\\)");
-        Set<String> undocumented = new TreeSet<>();
-        for (String name : List.of("status", "page", "commands")) {
-            try (Stream<Path> files =
-                    Files.list(Path.of("../examples/daemon/src/main/java/dev/liveset/daemon", name))) {
-                for (Path file : files.toList()) {
-                    use.matcher(Files.readString(file))
-                            .results()
-                            .map(MatchResult::group)
-                            .filter(used -> !api.contains(used))
-                            .forEach(used -> undocumented.add(file.getFileName() + " uses " + used));
-                }
-            }
-        }
-        // A limit is no command for the pool.
-        assertEquals(Set.of("VmVerbs.java uses dev.liveset.recovery.table.PoolTable"), undocumented);
+    void shouldExportOnlyUtilitiesToTheDaemon() {
+        Set<String> exported = Library.ALL.stream()
+                .flatMap(library -> library.descriptor().exports().stream())
+                .filter(exports -> exports.targets().contains("dev.liveset.daemon"))
+                .map(exports -> exports.source().substring(BASE.length() + 1))
+                .collect(Collectors.toSet());
+        assertEquals(UTILITIES, exported);
+        assertTrue(Files.exists(Path.of("../examples/daemon/src/main/java/module-info.java")));
     }
 
     /** An application that embeds the library has no {@code liveset} command. */

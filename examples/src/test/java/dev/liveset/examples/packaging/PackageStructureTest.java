@@ -29,7 +29,8 @@ class PackageStructureTest {
         Path root = Path.of(module, "src", "main", "java");
         Map<String, Set<String>> dependencies = new TreeMap<>();
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+            for (Path file : files.filter(file -> Files.isRegularFile(file) && !file.endsWith("module-info.java"))
+                    .toList()) {
                 assertTrue(Files.exists(file.resolveSibling("package-info.java")), file + " has no package-info");
                 String name = root.relativize(file.getParent()).toString().replace('/', '.');
                 PACKAGE_OF_A_TYPE
@@ -53,14 +54,6 @@ class PackageStructureTest {
             removed = left.values().removeIf(used -> used.stream().noneMatch(left::containsKey));
         }
         assertEquals(Map.of(), left, "packages that are in a cycle or depend on one");
-    }
-
-    @Test
-    void shouldKeepTheSimulatorAndTheLabOutOfTheDaemon() throws IOException {
-        dependencies("daemon")
-                .forEach((name, used) -> assertFalse(
-                        used.stream().anyMatch(other -> other.matches("dev\\.liveset\\.(sim|tools).*")),
-                        name + " uses " + used));
     }
 
     @Test

@@ -13,7 +13,7 @@ import dev.liveset.io.machine.LinuxWatchdogDevice;
 import dev.liveset.io.machine.LinuxWatchdogOpener;
 import dev.liveset.io.machine.SimulatedWatchdogDriver;
 import dev.liveset.io.machine.WatchdogDevice;
-import dev.liveset.io.machine.WatchdogFinding;
+import dev.liveset.io.probe.WatchdogFinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

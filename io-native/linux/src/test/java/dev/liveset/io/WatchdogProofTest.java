@@ -13,7 +13,7 @@ import dev.liveset.io.machine.DrillRecord;
 import dev.liveset.io.machine.SimulatedWatchdogDriver;
 import dev.liveset.io.machine.WatchdogDevice;
 import dev.liveset.io.machine.WatchdogExamination;
-import dev.liveset.io.machine.WatchdogFinding;
+import dev.liveset.io.probe.WatchdogFinding;
 import dev.liveset.io.probe.WatchdogProof;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -7,7 +7,7 @@ import dev.liveset.daemon.control.Request;
 import dev.liveset.daemon.control.Verb;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolView;
-import dev.liveset.recovery.table.LabelList;
+import dev.liveset.recovery.VmSpec;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +62,7 @@ public final class Reports {
                 throw LivesetException.invalid("'" + pair + "' is no label; write KEY=VALUE.");
             }
         }
-        return LabelList.pairs(LabelList.LABELS.parse(String.join(",", request.arguments())));
+        return VmSpec.parseLabels(String.join(",", request.arguments()));
     }
 
     /** The status does not depend on the advice, which can take long in a large pool. */

@@ -2,6 +2,7 @@ package dev.liveset.io.machine;
 
 import dev.liveset.LivesetException;
 import dev.liveset.io.WatchdogDoubt;
+import dev.liveset.io.probe.WatchdogFinding;
 import dev.liveset.runtime.threads.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;
+import dev.liveset.io.probe.WatchdogFinding;
 import dev.liveset.io.probe.WatchdogProof;
 import java.nio.file.Files;
 import java.nio.file.Path;

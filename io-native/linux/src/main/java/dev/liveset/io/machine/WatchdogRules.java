@@ -6,6 +6,7 @@ import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;
 import dev.liveset.io.machine.DrillRecord.State;
+import dev.liveset.io.probe.WatchdogFinding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,6 @@ import dev.liveset.io.FireDrill;
 import dev.liveset.io.HardwareWatchdog;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.machine.WatchdogExamination;
-import dev.liveset.io.machine.WatchdogFinding;
 import java.time.Duration;
 import java.util.List;
 

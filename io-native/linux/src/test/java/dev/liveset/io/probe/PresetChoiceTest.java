@@ -1,4 +1,4 @@
-package dev.liveset.io.machine;
+package dev.liveset.io.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +8,8 @@ import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
 import dev.liveset.io.HardwareWatchdogConfig;
 import dev.liveset.io.WatchdogDoubt;
+import dev.liveset.io.machine.SimulatedWatchdogDriver;
+import dev.liveset.io.machine.WatchdogExamination;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

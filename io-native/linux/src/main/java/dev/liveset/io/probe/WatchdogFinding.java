@@ -1,4 +1,4 @@
-package dev.liveset.io.machine;
+package dev.liveset.io.probe;
 
 import dev.liveset.io.WatchdogDoubt;
 
