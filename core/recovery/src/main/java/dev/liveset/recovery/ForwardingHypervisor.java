@@ -101,8 +101,18 @@ public abstract class ForwardingHypervisor implements Hypervisor {
     }
 
     @Override
-    public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+    public void attach(PoolLink pool) {
+        Supplier<Optional<Set<VmId>>> poolVms = pool; // This form reaches the hypervisor whichever one it implements.
         wrapped.attach(poolVms);
+    }
+
+    @Override
+    public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+        if (poolVms instanceof PoolLink pool) {
+            attach(pool);
+        } else {
+            wrapped.attach(poolVms);
+        }
     }
 
     @Override

@@ -14,6 +14,9 @@ final class WrapperCheck {
     /** Tests wrap the test kit's hypervisor in order to leave abilities out. */
     private static final String TEST_KIT = "dev.liveset.sim.TestHypervisor";
 
+    private static final String ATTACH = "attach(PoolLink)";
+    private static final String SHORT_ATTACH = "attach(Supplier)";
+
     private final Set<Hypervisor> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
     void check(Hypervisor wrapper) {
@@ -37,6 +40,9 @@ final class WrapperCheck {
         if (!inner.isInterface()) {
             lost.removeAll(defaultsOf(inner));
         }
+        if (passesLinkOn(wrapper.getClass(), inner)) {
+            lost.removeAll(Set.of(SHORT_ATTACH, ATTACH));
+        }
         lost.remove("runsVmsAsChildren"); // Its default is the safe answer.
         lost.remove("setUp"); // It only fails early, and a wrapper that is older than the method must still start.
         lost.remove("runningOn"); // It only checks an operator's word, and the same holds for older wrappers.
@@ -48,6 +54,13 @@ final class WrapperCheck {
         if (wrapped != null) {
             check(wrapped);
         }
+    }
+
+    /** The short form of {@code attach} reaches every hypervisor, and the other only one that implements it. */
+    private static boolean passesLinkOn(Class<?> wrapper, Class<?> inner) {
+        Set<String> missing = defaultsOf(wrapper);
+        boolean innerTakesLink = !inner.isInterface() && !defaultsOf(inner).contains(ATTACH);
+        return !missing.contains(SHORT_ATTACH) || (!missing.contains(ATTACH) && innerTakesLink);
     }
 
     /** Returns null if the field is not set yet, or its module is closed. */
@@ -64,8 +77,15 @@ final class WrapperCheck {
         Set<String> names = new TreeSet<>();
         Arrays.stream(type.getMethods())
                 .filter(method -> method.isDefault() && method.getDeclaringClass() == Hypervisor.class)
-                .map(Method::getName)
-                .forEach(name -> names.add(name.equals("stop") ? "stop(VmStop)" : name));
+                .forEach(method -> names.add(nameOf(method)));
         return names;
+    }
+
+    private static String nameOf(Method method) {
+        return switch (method.getName()) {
+            case "stop" -> "stop(VmStop)";
+            case "attach" -> method.getParameterTypes()[0] == PoolLink.class ? ATTACH : SHORT_ATTACH;
+            default -> method.getName();
+        };
     }
 }

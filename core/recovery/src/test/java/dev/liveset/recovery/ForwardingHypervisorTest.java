@@ -2,6 +2,7 @@ package dev.liveset.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class ForwardingHypervisorTest {
@@ -59,6 +62,77 @@ class ForwardingHypervisorTest {
         }
     }
 
+    private static final class TakesLink extends Plain {
+        Object given;
+
+        @Override
+        public void attach(PoolLink pool) {
+            given = pool;
+        }
+    }
+
+    private static final class TakesSupplier extends Plain {
+        Object given;
+
+        @Override
+        public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+            given = poolVms;
+        }
+    }
+
+    private static final class PassesLink extends Forgetful {
+        PassesLink(Hypervisor inner) {
+            super(inner);
+        }
+
+        @Override
+        public void attach(PoolLink pool) {
+            inner.attach(pool);
+        }
+    }
+
+    private static final class PassesSupplier extends Forgetful {
+        PassesSupplier(Hypervisor inner) {
+            super(inner);
+        }
+
+        @Override
+        public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
+            inner.attach(poolVms);
+        }
+    }
+
+    /** Attaches as a host does, through a wrapper that has passed the check. */
+    private static Object attach(Hypervisor wrapper) {
+        ForwardingHypervisor.requireComplete(wrapper);
+        Supplier<Optional<Set<VmId>>> link = (PoolLink) Proxy.newProxyInstance(
+                PoolLink.class.getClassLoader(), new Class<?>[] {PoolLink.class}, (proxy, method, arguments) -> null);
+        wrapper.attach(link);
+        return link;
+    }
+
+    @Test
+    void shouldPassTheLinkToEitherFormOfAttach() {
+        List<UnaryOperator<Hypervisor>> wrappers =
+                List.of(inner -> inner, inner -> new ForwardingHypervisor(inner) {}, PassesSupplier::new);
+        for (UnaryOperator<Hypervisor> wrap : wrappers) {
+            TakesLink newer = new TakesLink();
+            TakesSupplier older = new TakesSupplier();
+
+            assertSame(attach(wrap.apply(newer)), newer.given);
+            assertSame(attach(wrap.apply(older)), older.given);
+        }
+    }
+
+    @Test
+    void shouldRefuseAWrapperThatWouldLoseTheLink() {
+        TakesLink inner = new TakesLink();
+        assertSame(attach(new PassesLink(inner)), inner.given);
+
+        assertThrows(IllegalArgumentException.class, () -> attach(new PassesLink(new TakesSupplier())));
+        assertThrows(IllegalArgumentException.class, () -> attach(new Forgetful(new TakesLink())));
+    }
+
     /** This fails when the port gets a method that is not passed on. */
     @Test
     void shouldPassOnEveryMethodOfThePort() throws Exception {
@@ -69,6 +143,7 @@ class ForwardingHypervisorTest {
                     return method.getReturnType() == boolean.class ? true : null;
                 });
         Hypervisor wrapper = new ForwardingHypervisor(inner) {};
+        Method shortAttach = Hypervisor.class.getMethod("attach", Supplier.class);
 
         for (Method method : Hypervisor.class.getMethods()) {
             calls.clear();
@@ -77,7 +152,8 @@ class ForwardingHypervisorTest {
                     Arrays.stream(method.getParameterTypes())
                             .map(type -> type == VmStop.class ? ORDER : null)
                             .toArray());
-            assertEquals(List.of(method), calls, "ForwardingHypervisor must pass this on");
+            Method expected = method.getName().equals("attach") ? shortAttach : method;
+            assertEquals(List.of(expected), calls, "ForwardingHypervisor must pass this on");
         }
     }
 

@@ -4,17 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.VmId;
 import dev.liveset.recovery.ForwardingHypervisor;
-import dev.liveset.recovery.table.PoolLink;
+import dev.liveset.recovery.PoolLink;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +22,8 @@ class ResetIncarnationsTest {
             .eachHost((host, member) -> member.vms(
                     new ForwardingHypervisor(host.hypervisor()) {
                         @Override
-                        public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
-                            links.put(host.name(), (PoolLink) poolVms);
+                        public void attach(PoolLink link) {
+                            links.put(host.name(), link);
                         }
                     },
                     8192));

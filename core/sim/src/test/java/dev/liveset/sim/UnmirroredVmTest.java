@@ -9,19 +9,17 @@ import dev.liveset.member.Problem;
 import dev.liveset.member.support.MemberAccess;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
+import dev.liveset.recovery.PoolLink;
+import dev.liveset.recovery.PoolLink.Custody;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolCommand;
-import dev.liveset.recovery.table.PoolLink;
-import dev.liveset.recovery.table.PoolLink.Custody;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,8 +40,8 @@ class UnmirroredVmTest {
         }
 
         @Override
-        public void attach(Supplier<Optional<Set<VmId>>> poolVms) {
-            links.put(host.name(), (PoolLink) poolVms);
+        public void attach(PoolLink link) {
+            links.put(host.name(), link);
         }
 
         @Override

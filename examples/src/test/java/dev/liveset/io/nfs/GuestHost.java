@@ -1,8 +1,8 @@
 package dev.liveset.io.nfs;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.PoolLink;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.table.PoolLink;
 import dev.liveset.runtime.files.MountTable;
 import java.io.BufferedReader;
 import java.io.IOException;

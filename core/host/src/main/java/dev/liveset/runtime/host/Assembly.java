@@ -69,12 +69,14 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /** Creates and connects the parts of a host when it starts, and closes them when it ends. */
 final class Assembly {
@@ -401,7 +403,8 @@ final class Assembly {
         if (spec.livesetOnly()) {
             return;
         }
-        spec.hypervisor().attach(link);
+        Supplier<Optional<Set<VmId>>> poolVms = link; // This form reaches the hypervisor whichever one it implements.
+        spec.hypervisor().attach(poolVms);
         if (VmSurvey.isOfferedBy(spec.hypervisor())) {
             VmSurvey survey =
                     new VmSurvey(spec.hypervisor(), commands, spec.clock(), name, text -> warn(eventLog, text));

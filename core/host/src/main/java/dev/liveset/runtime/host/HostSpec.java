@@ -12,7 +12,7 @@ import dev.liveset.fencing.Watchdog;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.quorum.QuorumAdvisor;
 import dev.liveset.recovery.Hypervisor;
-import dev.liveset.recovery.table.PoolLink;
+import dev.liveset.recovery.PoolLink;
 import dev.liveset.runtime.Monitoring;
 import dev.liveset.runtime.ReadinessCheck;
 import dev.liveset.runtime.RecorderMode;

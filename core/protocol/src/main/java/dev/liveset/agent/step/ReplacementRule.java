@@ -1,7 +1,6 @@
 package dev.liveset.agent.step;
 
 import dev.liveset.HostSet;
-import dev.liveset.Timings;
 import dev.liveset.heartbeat.messages.HeartbeatMessage;
 import dev.liveset.internal.Phase;
 import dev.liveset.recovery.VmRecord;
@@ -89,26 +88,5 @@ public final class ReplacementRule {
             }
         }
         return false;
-    }
-
-    /**
-     * Returns how long a host may be without an agent. Its peers must see it again on both channels before they miss it,
-     * and its watchdog must be fed. The last sign of life may be an interval old, and the first takes two more.
-     */
-    public static long takeoverLimitNanos(Timings timings) {
-        long missedNanos = Math.min(timings.heartbeatTimeoutNanos(), timings.statefileTimeoutNanos());
-        long resetNanos = Math.min(timings.heartbeatWatchdogTimeoutNanos(), timings.statefileWatchdogTimeoutNanos())
-                - timings.watchdogGranularityNanos()
-                - timings.lastWordsNanos();
-        long intervalNanos = Math.max(timings.heartbeatIntervalNanos(), timings.statefileIntervalNanos());
-        return Math.max(0, Math.min(missedNanos, resetNanos) - 3 * intervalNanos);
-    }
-
-    /**
-     * Returns whether a planned restart should suspend the host, given how long the successor took to load its code.
-     * The takeover takes up to as long again, and the load may yet grow.
-     */
-    public static boolean advisesSuspension(Timings timings, long preparationNanos) {
-        return preparationNanos > takeoverLimitNanos(timings) / 3;
     }
 }

@@ -1,6 +1,7 @@
 package dev.liveset.recovery.table;
 
 import dev.liveset.VmId;
+import dev.liveset.recovery.PoolLink;
 import dev.liveset.recovery.VmRecord;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.liveset.io.nfs;
 
-import dev.liveset.recovery.table.PoolLink;
+import dev.liveset.recovery.PoolLink;
 import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.threads.DaemonThreads;
 import java.nio.file.Path;

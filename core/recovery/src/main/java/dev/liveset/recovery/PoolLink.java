@@ -1,8 +1,6 @@
-package dev.liveset.recovery.table;
+package dev.liveset.recovery;
 
 import dev.liveset.VmId;
-import dev.liveset.recovery.Hypervisor;
-import dev.liveset.recovery.VmRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,8 +9,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pool, for a hypervisor that keeps each VM's definition on one host and mirrors it to shared storage. Liveset
- * implements this, and passes it to {@link Hypervisor#attach}. Every method is thread-safe, and none blocks.
+ * The pool, for a hypervisor that looks after VMs in the background, such as one that keeps each VM's definition on one
+ * host and mirrors it to shared storage. Liveset passes it to {@link Hypervisor#attach(PoolLink)}. Every method is
+ * thread-safe, and none blocks. A host's index is the one in a {@link VmRecord}.
+ *
+ * <p>Only Liveset implements this interface, and later releases may add methods.
  */
 @NullMarked
 public interface PoolLink extends Supplier<Optional<Set<VmId>>> {
@@ -32,6 +33,11 @@ public interface PoolLink extends Supplier<Optional<Set<VmId>>> {
         UNKNOWN
     }
 
+    /** Returns the pool's VMs at this moment, or empty while this host does not know them. */
+    @Override
+    Optional<Set<VmId>> get();
+
+    /** Returns what this host is to do with the VM's definition. */
     Custody custody(VmId vm);
 
     /** Returns the pool's record of the VM, or empty if there is none or this host is offline. */
