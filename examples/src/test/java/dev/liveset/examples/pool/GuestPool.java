@@ -3,6 +3,7 @@ package dev.liveset.examples.pool;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.support.OwnProcess;
 import dev.liveset.examples.CliPool;
 import dev.liveset.examples.ToolProcess;
@@ -28,14 +29,17 @@ final class GuestPool {
     private static final int SECONDS = 120;
     private static final Duration POLL = Duration.ofMillis(50);
 
-    private static final String LAB_HOST = OwnProcess.java() + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m -cp "
-            + Path.of("target/liveset.jar").toAbsolutePath() + " " + LabHost.class.getName();
+    private static final String LAB_HOST =
+            OwnProcess.java() + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmx64m -cp "
+                    + Path.of("target/liveset.jar").toAbsolutePath() + " " + LabHost.class.getName();
     private static final Pattern MASTER = Pattern.compile("\tmaster=(\\d)");
 
     private final Path directory;
     private final CliPool shell;
     private final List<ToolProcess> hosts = new ArrayList<>();
     private ToolProcess master;
+    /** The master's index in the pool, which sorts its hosts by their ids. */
+    private int masterSlot;
 
     /** Leaves the guest's image in {@code guest.raw}. Skips the test without root or libvirt. */
     GuestPool(Path directory, CliPool shell) throws Exception {
@@ -98,7 +102,11 @@ final class GuestPool {
                 hosts.stream().allMatch(host -> MASTER.matcher(host.output()).find()));
         List<MatchResult> masters =
                 MASTER.matcher(hosts.get(size - 1).output()).results().toList();
-        master = hosts.get(Integer.parseInt(masters.get(masters.size() - 1).group(1)));
+        masterSlot = Integer.parseInt(masters.get(masters.size() - 1).group(1));
+        master = shell.process(PoolFile.read(directory.resolve("pool.conf"))
+                .pool()
+                .host(masterSlot)
+                .name());
         order("ha", "enabled=true");
     }
 
@@ -132,7 +140,7 @@ final class GuestPool {
                 </domain>
                 """.formatted(name, id, source));
         order("define", "vm=" + id, "name=" + name, "memory=16", "protected=true");
-        order("start", "vm=" + id, "host=" + hosts.indexOf(master));
+        order("start", "vm=" + id, "host=" + masterSlot);
         Guest guest =
                 new Guest(shell.follow(name, ToolProcess.of("qemu-io", "-r", "-U", "-f", "raw", "-t", "none", image)));
         await(() -> guest.boots() == 1);
