@@ -2,8 +2,6 @@ package dev.liveset.replay;
 
 import dev.liveset.failover.search.LabelMap;
 import dev.liveset.recovery.Attributes;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.table.PoolTable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
@@ -54,8 +52,8 @@ public final class ImageWriter {
 
     private Class<?> lastImmutable;
 
-    /** The VMs that are written as {@link #changes}; null unless a table is being written. */
-    private List<VmRecord> changed;
+    /** The VMs that are written as {@link #changes}; null unless a region is being written. */
+    private TableChanges.Vms changed;
 
     private TableChanges changes;
 
@@ -83,9 +81,9 @@ public final class ImageWriter {
         }
     }
 
-    /** Serializes an object that holds the table, of whose VMs only the changes are stored. */
-    byte[] write(Object root, PoolTable table, TableChanges since) {
-        changed = table.vms();
+    /** Serializes an object that holds these VMs, of which only the changes are stored. */
+    byte[] write(Object root, TableChanges.Vms vms, TableChanges since) {
+        changed = vms;
         changes = since;
         try {
             return write(root);
@@ -157,7 +155,7 @@ public final class ImageWriter {
     @SuppressWarnings("ReferenceEquality")
     private void writeNew(Object part, boolean ofVms) {
         Class<?> type = part.getClass();
-        if (part == changed) {
+        if (changed != null && part == changed.list()) {
             runs(changes.next(changed), ofVms);
         } else if (ClassShape.isOurs(type)) {
             object(part);
@@ -200,10 +198,10 @@ public final class ImageWriter {
         }
     }
 
-    private void runs(List<TableChanges.Run> runs, boolean ofVms) {
+    private void runs(List<ListChanges.Run> runs, boolean ofVms) {
         mark(ObjectTag.CHANGES);
-        room(Integer.BYTES).putInt(runs.size());
-        for (TableChanges.Run run : runs) {
+        room(2 * Integer.BYTES).putInt(changed.series()).putInt(runs.size());
+        for (ListChanges.Run run : runs) {
             room(3 * Integer.BYTES)
                     .putInt(run.from())
                     .putInt(run.kept())

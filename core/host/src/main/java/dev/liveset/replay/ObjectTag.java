@@ -39,7 +39,7 @@ public enum ObjectTag {
     SPLIT,
     /** An immutable object, by its index in that list. */
     LISTED,
-    /** The VMs of a pool table, as changes to those of the last table with this tag in the same file. */
+    /** The VMs of a pool table or the claims of a manifest, as changes to the last such list in the same file. */
     CHANGES;
 
     private static final ObjectTag[] ALL = values();

@@ -1,72 +1,42 @@
 package dev.liveset.replay;
 
-import dev.liveset.VmId;
-import dev.liveset.recovery.VmRecord;
-import java.util.ArrayList;
+import dev.liveset.agent.step.Event;
+import dev.liveset.recovery.table.Manifest;
+import dev.liveset.recovery.table.PoolTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Describes the VMs of each pool table in a recording file by those of the table before it (FORMATS.md, "Recordings").
- * It compares whole records, so it need not know their fields.
+ * Remembers the last pool table in a recording file, and each host's last manifest, so that only their changes are
+ * stored (FORMATS.md, "Recordings").
  */
 final class TableChanges {
-    /** Some records of the earlier table, in their order, and then some that it does not have. */
-    record Run(int from, int kept, List<VmRecord> added) {}
+    private static final int TABLES = -1;
 
-    private List<VmRecord> earlier = List.of();
-    /** Where each VM is in the earlier table. Null until a VM is not found at the expected place. */
-    private Map<VmId, Integer> places;
-
-    /** Returns the runs that make up these VMs, which become the basis for the next call. */
-    List<Run> next(List<VmRecord> vms) {
-        List<Run> runs = new ArrayList<>();
-        int expected = 0;
-        int at = 0;
-        while (at < vms.size()) {
-            int from = Math.max(0, placeOf(vms.get(at), expected));
-            int kept = 0;
-            while (at < vms.size() && isAt(from + kept, vms.get(at))) {
-                kept++;
-                at++;
+    /**
+     * The long list of a region.
+     *
+     * @param series the host whose claims these are, or -1 for the VMs of a table
+     */
+    record Vms(int series, List<?> list) {
+        /** Returns null unless the event is the read of a region that lists VMs. */
+        static Vms of(Event event) {
+            Object content = event instanceof Event.RegionRead read ? read.content() : null;
+            if (content instanceof PoolTable table && !table.vms().isEmpty()) {
+                return new Vms(TABLES, table.vms());
+            } else if (content instanceof Manifest manifest
+                    && !manifest.claims().isEmpty()) {
+                return new Vms(manifest.host(), manifest.claims());
             }
-            expected = from + kept;
-            int firstAdded = at;
-            for (; at < vms.size(); at++) {
-                int place = placeOf(vms.get(at), expected);
-                if (isAt(place, vms.get(at))) {
-                    break;
-                }
-                expected = place < 0 ? expected : place + 1;
-            }
-            runs.add(new Run(from, kept, vms.subList(firstAdded, at)));
+            return null;
         }
-        earlier = vms;
-        places = null;
-        return runs;
     }
 
-    /** Most records are the same objects as in the earlier table, because the codec shares them. */
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isAt(int place, VmRecord vm) {
-        if (place < 0 || place >= earlier.size()) {
-            return false;
-        }
-        return earlier.get(place) == vm || earlier.get(place).equals(vm);
-    }
+    private final Map<Integer, ListChanges> bySeries = new HashMap<>();
 
-    /** Returns the VM's index in the earlier table, or -1. */
-    private int placeOf(VmRecord vm, int expected) {
-        if (expected < earlier.size() && earlier.get(expected).vm().equals(vm.vm())) {
-            return expected;
-        }
-        if (places == null) {
-            places = new HashMap<>(2 * earlier.size());
-            for (int place = 0; place < earlier.size(); place++) {
-                places.put(earlier.get(place).vm(), place);
-            }
-        }
-        return places.getOrDefault(vm.vm(), -1);
+    /** Returns the runs that make up this list, which becomes the basis for the next of its series. */
+    List<ListChanges.Run> next(Vms vms) {
+        return bySeries.computeIfAbsent(vms.series, any -> new ListChanges()).next(vms.list);
     }
 }

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.agent.step.Event;
+import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.table.Claim;
+import dev.liveset.recovery.table.ClaimState;
 import dev.liveset.recovery.table.RegionKind;
 import dev.liveset.recovery.table.RegionStatus;
 import dev.liveset.recovery.table.Stored;
@@ -94,6 +97,37 @@ class TableChangesTest {
             }
             assertComesBack(table % 50 == 0 ? List.of() : vms);
         }
+    }
+
+    @Test
+    void shouldStoreOnlyTheChangedClaimsOfEachHost() {
+        for (int round = 0; round < 3; round++) {
+            for (int host = 0; host < 2; host++) {
+                Event read = readManifest(host, round);
+                segment.begin(null);
+                segment.add(0, read, images);
+                ByteBuffer stored = segment.content(changes);
+
+                assertEquals(read, new SegmentReader(1, stored, lastVms).next());
+                assertEquals(round > 0, stored.limit() < 2_000);
+                assertComesBack(vms(3));
+            }
+        }
+    }
+
+    private static Event readManifest(int host, int stopping) {
+        List<Claim> claims = IntStream.range(0, 200)
+                .mapToObj(vm -> new Claim(
+                        new VmId(host, vm),
+                        new Permit(64, vm + 1, host, 1),
+                        vm == stopping ? ClaimState.STOPPING : ClaimState.RUNNING,
+                        Claim.Migration.NONE,
+                        false,
+                        Claim.Problem.NONE,
+                        0))
+                .toList();
+        Object manifest = Stored.manifest(host, 1, 1, 0, 0, true, 1_000, 64, 4_096, claims, List.of());
+        return new Event.RegionRead(host, RegionKind.MANIFEST, 1, RegionStatus.VALID, manifest);
     }
 
     @Test

@@ -142,10 +142,12 @@ final class ImageReader {
     }
 
     private List<Object> changedVms() {
+        int series = in.getInt();
+        List<Object> earlier = lastVms.bySeries.getOrDefault(series, List.of());
         List<Object> vms = new ArrayList<>();
         for (int runs = length(3 * Integer.BYTES); runs > 0; runs--) {
             int from = in.getInt();
-            vms.addAll(lastVms.records.subList(from, from + in.getInt()));
+            vms.addAll(earlier.subList(from, from + in.getInt()));
             for (int added = length(1); added > 0; added--) {
                 vms.add(read(null));
             }
@@ -153,7 +155,7 @@ final class ImageReader {
                 throw new IllegalStateException("a table of " + vms.size() + " VMs");
             }
         }
-        lastVms.records = vms;
+        lastVms.bySeries.put(series, vms);
         return Collections.unmodifiableList(vms);
     }
 

@@ -1,8 +1,10 @@
 package dev.liveset.sim.replay;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** The VMs of the last pool table that was read from one file, to which the next table's changes refer. */
+/** The last lists of VMs and of claims that were read from one file, to which the next changes refer. */
 public final class LastVms {
-    List<Object> records = List.of();
+    final Map<Integer, List<Object>> bySeries = new HashMap<>();
 }
