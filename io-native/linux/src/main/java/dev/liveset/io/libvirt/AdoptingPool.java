@@ -23,15 +23,7 @@ record AdoptingPool(Pool pool, Map<String, String> settings) implements DomainAd
     }
 
     PoolView currentView() throws IOException {
-        try {
-            PoolView view = pool.view().join();
-            if (view.isStale() || !view.isOnline()) {
-                throw new IOException("this host is not online");
-            }
-            return view;
-        } catch (CompletionException e) {
-            throw new IOException("this host is not online", e.getCause());
-        }
+        return FreshView.of(pool);
     }
 
     @Override
