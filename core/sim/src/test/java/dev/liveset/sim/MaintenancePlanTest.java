@@ -211,7 +211,7 @@ class MaintenancePlanTest extends PoolFixture {
     }
 
     @Test
-    void shouldNoticeTheEndOfAJobThatAFullStatefileCouldNotRecord() {
+    void shouldKeepTheNoteOfAJobOnAFullStatefile() {
         roomFor = 15;
         begin(2);
         start("gpu", 4, "h2", "hosts=h2", "maintenance=stop");
@@ -220,7 +220,7 @@ class MaintenancePlanTest extends PoolFixture {
         }
         busy.add("gpu");
         pass(5);
-        assertEquals(List.of(Action.STOP), actions(plan("h2")), "the table has no room for the note");
+        assertEquals(List.of(Action.WAIT), actions(plan("h2")));
         var out = pool.member("h2").enterMaintenance();
         pass(60);
         assertEquals("h2", at("gpu"));
