@@ -7,7 +7,7 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.VmDefinition;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.settings.Inspection;
+import dev.liveset.recovery.table.Inspection;
 import dev.liveset.recovery.table.PoolCommand;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.liveset.member.support.Tasks;
 import dev.liveset.recovery.CommandResult;
 import dev.liveset.recovery.CommandResult.Status;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.settings.Inspection;
+import dev.liveset.recovery.table.Inspection;
 import dev.liveset.recovery.table.PoolCommand;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package dev.liveset.recovery.master;
 
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.VmNote;
-import dev.liveset.recovery.settings.Resize;
 import dev.liveset.recovery.table.Claim;
 import dev.liveset.recovery.table.RecoveryView;
+import dev.liveset.recovery.table.Resize;
 
 /**
  * Keeps each VM's record as large as the VM is or is about to be (RECOVERY.md, "Memory"). A VM that may be running gets

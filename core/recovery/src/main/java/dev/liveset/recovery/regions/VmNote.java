@@ -7,8 +7,8 @@ import dev.liveset.recovery.moves.MobilityNote;
 import dev.liveset.recovery.moves.Moves;
 import dev.liveset.recovery.moves.PowerCut;
 import dev.liveset.recovery.moves.UplinkNote;
-import dev.liveset.recovery.settings.Inspection;
-import dev.liveset.recovery.settings.Resize;
+import dev.liveset.recovery.table.Inspection;
+import dev.liveset.recovery.table.Resize;
 
 /** A fact about a VM that a master leaves for the next one. It is stored as an attribute, but is no setting. */
 public enum VmNote {

@@ -1,12 +1,10 @@
-package dev.liveset.recovery.settings;
+package dev.liveset.recovery.table;
 
 import dev.liveset.LivesetException;
 import dev.liveset.failover.search.Room;
 import dev.liveset.recovery.Attribute;
 import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.table.LabelList;
-import dev.liveset.recovery.table.VmSetting;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

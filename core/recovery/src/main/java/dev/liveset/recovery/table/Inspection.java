@@ -1,4 +1,4 @@
-package dev.liveset.recovery.settings;
+package dev.liveset.recovery.table;
 
 import dev.liveset.HostSet;
 import dev.liveset.VmId;
