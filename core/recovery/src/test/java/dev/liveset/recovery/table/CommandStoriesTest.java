@@ -97,7 +97,7 @@ class CommandStoriesTest {
     @Test
     void shouldTakeOutOnlyAVmThatIsShutDownAndRunsNowhere() {
         RecoveryFixture fixture = MasterFixture.acting(2);
-        assertSays("define it first", refused(fixture, new PoolCommand.RemoveVm(ONE)));
+        done(fixture, new PoolCommand.RemoveVm(ONE));
         done(fixture, new PoolCommand.DefineVm(vm(TWO, 64, Protection.RESTART)));
         done(fixture, new PoolCommand.DefineVm(vm(THREE, 64, Protection.RESTART)));
         run(fixture, vm(ONE, 512, Protection.RESTART), 1);
@@ -113,7 +113,7 @@ class CommandStoriesTest {
         assertEquals(
                 List.of(THREE),
                 fixture.ownTable.vms().stream().map(VmRecord::vm).toList());
-        assertSays("define it first", refused(fixture, new PoolCommand.RemoveVm(TWO)));
+        done(fixture, new PoolCommand.RemoveVm(TWO));
     }
 
     @Test

@@ -350,7 +350,7 @@ class CommandAnswersTest extends SmallPool {
 
     @ParameterizedTest
     @ValueSource(strings = {"absent", "cordoned", "kept apart"})
-    void shouldAdmitAStartThatOnlyWaitsForAHost(String obstacle) {
+    void shouldRefuseAStartUntilAHostCanTakeIt(String obstacle) {
         done(operations().admissionControl(true));
         Map<String, String> pinned = Map.of("hosts", "h3", "group", "1", "apart", "always");
         done(operations().add(DB, "db", 64, pinned));
@@ -361,11 +361,14 @@ class CommandAnswersTest extends SmallPool {
             default -> done(operations().start(WEB).done());
         }
 
-        done(operations().start(DB).written());
+        assertEquals(
+                Reason.NO_ROOM, pool.await(operations().start(DB).written()).reason());
 
         done(operations().uncordon(id("h3")));
         done(operations().stop(WEB).done());
-        pool.runUntil(() -> hostOf(DB).equals("h3"));
+        pass(60);
+        done(operations().start(DB).done());
+        assertEquals("h3", hostOf(DB));
     }
 
     @Test
