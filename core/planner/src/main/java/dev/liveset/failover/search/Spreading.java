@@ -75,12 +75,38 @@ public final class Spreading {
             } else if (isSame(spread, best)) {
                 break;
             }
-            packed = packed == null ? Tolerance.of(pool.after(best), limits) : packed;
+            packed = packed == null ? toleranceToKeep(best, waiting, target) : packed;
             if (packed.holdsIn(pool.after(spread), limits)) {
                 return spread;
             }
         }
         return best;
+    }
+
+    /**
+     * Whether the proof of this pool's full guarantee can take seconds. Its resources or rules leave the proof to the search
+     * of sequences, and it has too many hosts for that search to end before its limit.
+     */
+    public static boolean isGuaranteeCostly(PlannerPool pool) {
+        return hasManyOrders(pool.hostCount()) && LossModel.of(new Survivors(pool.arrays())) == null;
+    }
+
+    /** Whether this many hosts can fail in more sequences than a search tries. */
+    public static boolean hasManyOrders(int hosts) {
+        return Promise.fewOrders(hosts) < hosts;
+    }
+
+    /** A restart must keep the whole guarantee, which was given for it. An ordinary start need not wait seconds for that. */
+    private Tolerance toleranceToKeep(FailoverPlan packed, int[] waiting, int target) {
+        if (isGuaranteeCostly(pool) && IntStream.of(waiting).noneMatch(this::hasLostItsHost)) {
+            return Tolerance.upTo(Math.max(target, Lookahead.FAR), pool.after(packed), limits);
+        }
+        return Tolerance.of(pool.after(packed), limits);
+    }
+
+    private boolean hasLostItsHost(int vm) {
+        int lastHost = preferences.get(vm).lastHost();
+        return lastHost >= 0 && !pool.arrays().receives[lastHost];
     }
 
     private int[] placedBy(FailoverPlan plan) {
