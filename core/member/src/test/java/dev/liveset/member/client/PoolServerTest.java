@@ -10,6 +10,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
+import dev.liveset.member.MaintenanceOptions;
 import dev.liveset.member.Pool;
 import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolOperations;
@@ -54,6 +55,7 @@ class PoolServerTest {
             Map.entry(String.class, "text"),
             Map.entry(PoolConfig.Policy.class, PoolConfig.Policy.MAJORITY),
             Map.entry(Timings.class, TimingPresets.fast()),
+            Map.entry(MaintenanceOptions.class, MaintenanceOptions.NONE.withAnyway(true)),
             Map.entry(boolean.class, true),
             Map.entry(int.class, 1),
             Map.entry(long.class, 1L),

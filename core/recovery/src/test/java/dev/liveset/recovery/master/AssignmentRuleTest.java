@@ -22,7 +22,9 @@ class AssignmentRuleTest {
             }
             for (StopProof proof : StopProof.values()) {
                 boolean b = proof == StopProof.CONFIRMED_OFF || proof == StopProof.FENCED;
-                boolean c = (proof == StopProof.LEFT || proof == StopProof.UNARMED) && !claims;
+                boolean isUnarmed =
+                        proof == StopProof.LEFT || proof == StopProof.UNARMED || proof == StopProof.WITHOUT_VMS;
+                boolean c = isUnarmed && !claims;
                 Judgement absent = AssignmentRule.ofAbsentHost(proof, claims);
                 assertEquals(b || c, absent.clear, proof + ", " + claims);
                 seen.add(absent);
@@ -35,6 +37,8 @@ class AssignmentRuleTest {
     void shouldNotEndThePermitOfAHostThatMayStillClaimWithoutAWatchdog() {
         assertTrue(AssignmentRule.ended(true, false, AssignmentRule.ofAbsentHost(StopProof.LEFT, false), false));
         assertFalse(AssignmentRule.ended(true, false, AssignmentRule.ofAbsentHost(StopProof.UNARMED, false), false));
+        assertFalse(
+                AssignmentRule.ended(true, false, AssignmentRule.ofAbsentHost(StopProof.WITHOUT_VMS, false), false));
     }
 
     @Test
