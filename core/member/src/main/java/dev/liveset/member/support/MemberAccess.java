@@ -1,11 +1,14 @@
 package dev.liveset.member.support;
 
 import dev.liveset.agent.step.PoolStatus;
+import dev.liveset.fencing.Watchdog;
 import dev.liveset.member.Member;
 import dev.liveset.runtime.host.HostRuntime;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What the simulator and Liveset's other libraries need from a {@link Member}, beyond its API. */
 public interface MemberAccess {
@@ -16,6 +19,11 @@ public interface MemberAccess {
     /** Like {@link Member.Builder#start}, in a simulated world. */
     static Member start(Member.Builder builder, MemberWorld world) {
         return Door.starter.start(builder, world);
+    }
+
+    /** Like {@link Member.Builder#watchdog}, for a preset such as {@code LinuxHost}: a later {@code shadow()} may replace it. */
+    static Member.Builder defaultWatchdog(Member.Builder builder, Supplier<Watchdog> open) {
+        return Door.watchdogs.apply(builder, open);
     }
 
     /** Returns the current agent, or throws if there has been none. Commands given to it bypass the journal. */
@@ -41,12 +49,17 @@ public interface MemberAccess {
 
         private static Function<Member, MemberAccess> members;
         private static Starter starter;
+        private static BiFunction<Member.Builder, Supplier<Watchdog>, Member.Builder> watchdogs;
 
         private Door() {}
 
-        public static void open(Function<Member, MemberAccess> ofMember, Starter ofBuilder) {
+        public static void open(
+                Function<Member, MemberAccess> ofMember,
+                Starter ofBuilder,
+                BiFunction<Member.Builder, Supplier<Watchdog>, Member.Builder> defaultWatchdog) {
             members = ofMember;
             starter = ofBuilder;
+            watchdogs = defaultWatchdog;
         }
     }
 }
