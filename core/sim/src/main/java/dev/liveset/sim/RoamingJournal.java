@@ -1,22 +1,18 @@
 package dev.liveset.sim;
 
-import dev.liveset.member.Failover;
 import dev.liveset.member.Journal;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.JournalListener;
-import dev.liveset.member.Problem;
-import dev.liveset.member.support.Background;
-import dev.liveset.runtime.ToldVerdict;
+import dev.liveset.sim.world.ForwardingJournal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** The journal of {@link TestPool#client}. Its followers and listeners take their cursor to the next host. */
-final class RoamingJournal extends Journal implements Background.Source {
+final class RoamingJournal extends ForwardingJournal {
     private final AnyHost hosts;
     private final List<Feed> feeds = new ArrayList<>();
 
@@ -25,47 +21,8 @@ final class RoamingJournal extends Journal implements Background.Source {
     }
 
     @Override
-    public Background background() {
-        return ((Background.Source) best()).background();
-    }
-
-    private Journal best() {
+    protected Journal best() {
         return hosts.best().journal();
-    }
-
-    @Override
-    public List<JournalEvent> history() {
-        return best().history();
-    }
-
-    @Override
-    public List<JournalEvent> history(UUID hostOrVm) {
-        return best().history(hostOrVm);
-    }
-
-    @Override
-    public List<ToldVerdict> verdicts(UUID host) {
-        return best().verdicts(host);
-    }
-
-    @Override
-    public List<Problem> openProblems() {
-        return best().openProblems();
-    }
-
-    @Override
-    public List<Failover> failovers() {
-        return best().failovers();
-    }
-
-    @Override
-    public String cursor() {
-        return best().cursor();
-    }
-
-    @Override
-    public List<JournalEvent> after(long position) {
-        return best().after(position);
     }
 
     @Override

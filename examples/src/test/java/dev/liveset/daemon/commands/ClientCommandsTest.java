@@ -45,6 +45,7 @@ class ClientCommandsTest {
     private static final Set<String> OF_THE_PROCESS = Set.of(
             "state",
             "problem",
+            "knowsVms",
             "rejoin",
             "checkHandOver",
             "prepareHandOver",

@@ -5,7 +5,6 @@ import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.answers.Refusal;
 import dev.liveset.member.MaintenanceOptions;
-import dev.liveset.member.lifecycle.Drain;
 import dev.liveset.member.supervisor.ProcedureRunner;
 import dev.liveset.member.supervisor.Supervisor;
 import dev.liveset.member.support.Call;
@@ -26,7 +25,7 @@ import java.util.stream.Collectors;
 
 /**
  * Takes a host out of the pool, for a maintenance or a reboot. Another host gets the command, and a {@link HostWait}
- * follows it. This host has a {@link Drain} instead, because it must be able to leave without a master or a view.
+ * follows it. This host {@linkplain ProcedureRunner#drain drains itself} instead, because it must be able to leave without a master or a view.
  */
 public final class Departures {
     /** How long the command is repeated while the pool removes a host or elects a master. */
@@ -93,12 +92,7 @@ public final class Departures {
     }
 
     private CompletableFuture<Departure> drain(boolean forReboot, MaintenanceOptions options) {
-        int absentSelf = supervisor.view() == null ? supervisor.index() : -1;
-        Drain drain = new Drain(world.nanoTime(), forReboot, options, absentSelf);
-        return procedures.run(
-                drain,
-                () -> new Departure(drain.stranded(), drain.accepted()),
-                () -> watch.explainDrain(supervisor.index()));
+        return procedures.drain(forReboot, options, Departure::new, () -> watch.explainDrain(supervisor.index()));
     }
 
     private CompletableFuture<Departure> takeOut(UUID host, PoolCommand command) {
@@ -154,7 +148,7 @@ public final class Departures {
     }
 
     private Set<VmId> stranded(Set<VmId> hosted, UUID host) {
-        return Drain.stranded(hosted, current.placeOf(host), table());
+        return table().stranded(hosted, current.placeOf(host));
     }
 
     private PoolTable table() {

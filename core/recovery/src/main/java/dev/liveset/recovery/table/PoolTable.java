@@ -6,6 +6,8 @@ import dev.liveset.recovery.Attributes;
 import dev.liveset.recovery.OnMaintenance;
 import dev.liveset.recovery.VmRecord;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,16 @@ public record PoolTable(
             }
         }
         return null;
+    }
+
+    /** Returns those of the VMs which a host has had that should run, but have not arrived on another host. */
+    public Set<VmId> stranded(Set<VmId> hosted, int host) {
+        return hosted.stream()
+                .map(this::find)
+                .filter(vm -> vm != null && vm.shouldRun())
+                .filter(vm -> vm.hold().isMoving() || vm.hold() == VmRecord.Hold.RESUME || vm.isAssignedTo(host))
+                .map(VmRecord::vm)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether the VM was stopped until its host is back; see {@link OnMaintenance#STOP}. */
