@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Reads and prepares the regions of the extension area for {@link StatefileStore}. Unlike section I/O, it may allocate.
@@ -47,6 +48,9 @@ public final class RegionStore implements AutoCloseable {
     /** The most of a master region's slot that a table has needed, with some to spare; see {@link #span}. */
     private int tableBytes;
 
+    /** The widest span in which this store or a sibling has met a table with VMs, or 0 before the first. */
+    private AtomicInteger widestSpan = new AtomicInteger();
+
     private int formattedHosts;
     private CheckedMemory memory;
     private ConfigRecord forwardingAddress;
@@ -66,15 +70,29 @@ public final class RegionStore implements AutoCloseable {
         geometry = other.geometry;
         formattedHosts = other.formattedHosts;
         tableBytes = other.tableBytes;
+        widestSpan = other.widestSpan;
     }
 
-    /** Returns the size of the largest region, or 0 until the header has been read. */
+    /**
+     * Returns the memory for both slots of a master region, or 0 until the header has been read. The room for attributes
+     * counts in full only until a table has shown how much of it the pool uses.
+     */
     int largestBytes() {
-        return geometry == null ? 0 : geometry.regionBytes(RegionKind.MASTER);
+        if (geometry == null) {
+            return 0;
+        }
+        int span = widestSpan.get();
+        return span == 0 ? geometry.regionBytes(RegionKind.MASTER) : Geometry.SLOTS * span;
+    }
+
+    private void noteSpanOf(PoolTable table) {
+        if (table != null && !table.vms().isEmpty()) {
+            widestSpan.accumulateAndGet(span(RegionKind.MASTER), Math::max);
+        }
     }
 
     boolean hasLargeRegions() {
-        return largestBytes() > WHOLE_READ_BYTES;
+        return geometry != null && geometry.regionBytes(RegionKind.MASTER) > WHOLE_READ_BYTES;
     }
 
     /**
@@ -214,6 +232,7 @@ public final class RegionStore implements AutoCloseable {
             throw noRoom();
         }
         int length = codec.slot.putTable(memory, table, recordsWritten, codec.self, incarnation, sequence);
+        noteSpanOf(table);
         written = new Written(table, incarnation, sequence, memory.getInt(SlotLayout.CRC));
         return writes(RegionKind.MASTER, first, length);
     }
@@ -382,7 +401,12 @@ public final class RegionStore implements AutoCloseable {
                         : CallErrorCodec.decode(
                                 manifest, memory, words, Math.min(memory.sizeBytes(), slot + span(kind)));
             }
-            case MASTER -> isWritten(host, slot) ? written.table() : PoolTableCodec.decode(recordsRead, memory, slot);
+            case MASTER -> {
+                PoolTable table =
+                        isWritten(host, slot) ? written.table() : PoolTableCodec.decode(recordsRead, memory, slot);
+                noteSpanOf(table);
+                yield table;
+            }
             case LAST_WORDS -> LastWordsCodec.decode(host, memory, slot);
         };
     }

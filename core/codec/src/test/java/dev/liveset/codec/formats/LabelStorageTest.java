@@ -85,6 +85,31 @@ class LabelStorageTest {
         }
     }
 
+    /** A host has as many readers as its memory allows, and a failover's time depends on their number. */
+    @Test
+    void shouldAskForMemoryOnlyForTheLabelsThatAnyReaderHasMet() throws IOException {
+        ImageVdi disk = formatted(new StatefileRoom(VMS, false));
+        int whole = new Geometry(1, VMS).regionBytes(RegionKind.MASTER);
+        try (StatefileStore master = store(0, disk);
+                RegionStore member = new RegionStore(new PoolCodec(POOL, 1, KEYS), disk);
+                RegionStore reader = new RegionStore(new PoolCodec(POOL, 1, KEYS), disk)) {
+            member.read(0, RegionKind.MASTER);
+            reader.takeGeometryOf(member);
+            assertEquals(whole, member.largestBytes(), "an empty table says nothing about the others");
+
+            master.writeTable(table(1, vms(Attributes.NONE), Attributes.NONE), 1);
+            reader.read(0, RegionKind.MASTER);
+            int compact = new Geometry(1, VMS, true).regionBytes(RegionKind.MASTER);
+            assertEquals(compact, member.largestBytes());
+            assertEquals(compact, master.regionBytes());
+
+            master.writeTable(table(2, vms(FULL), FULL), 2);
+            reader.read(0, RegionKind.MASTER);
+            assertEquals(whole, member.largestBytes());
+            assertEquals(whole, master.regionBytes());
+        }
+    }
+
     @Test
     void shouldParseOnlyTheLabelsThatHaveChanged() throws IOException {
         ImageVdi disk = formatted(new StatefileRoom(VMS, false));
