@@ -109,7 +109,7 @@ class StorageFailoverIT {
     }
 
     private Guest onCeph(CephCluster ceph) throws Exception {
-        ceph.rbd("create --size 64M --image-feature layering vms/statefile");
+        ceph.rbd("create --size 256M --image-feature layering vms/statefile");
         ceph.rbd("import guest.raw vms/db");
         pool.start(3, ATTACH_CEPH, "--statefile /run/statefile --force --set policy=majority");
         String source = """
