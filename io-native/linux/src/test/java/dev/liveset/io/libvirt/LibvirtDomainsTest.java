@@ -10,6 +10,7 @@ import dev.liveset.LivesetException;
 import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.answers.Refusal;
+import dev.liveset.io.Finding;
 import dev.liveset.io.libvirt.binding.Libvirt;
 import dev.liveset.io.libvirt.binding.TestDriver;
 import dev.liveset.recovery.CommandResult;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -265,6 +267,23 @@ class LibvirtDomainsTest {
                             .map(StartProblem::what)
                             .filter(what -> what.contains("different disk"))
                             .toList());
+        }
+    }
+
+    @Test
+    void shouldNotCountATpmThatCannotMigrateAgainstAFailover() throws Exception {
+        try (TestDriver driver = new TestDriver(directory);
+                LibvirtDomains setup = new LibvirtDomains(directory, TestDriver.URI, Duration.ofMinutes(1))) {
+            driver.define(VM, xml("<tpm model='tpm-tis'><backend type='emulator' persistent_state='yes'/></tpm>"));
+            LibvirtDomains.Checked checked = setup.checkShared(VM);
+            List<Finding> findings = new ArrayList<>();
+
+            assertEquals(Optional.of(checked.domain()), LibvirtChecks.vm(setup, VM, false, findings));
+
+            assertEquals(1, checked.ofMigration().size());
+            assertTrue(checked.domain().problems().containsAll(checked.ofMigration()));
+            assertEquals(checked.domain().problems().size() - 1, findings.size());
+            assertFalse(findings.toString().contains("cannot migrate"), findings::toString);
         }
     }
 
