@@ -42,6 +42,14 @@ class SetupTest {
     }
 
     @Test
+    void shouldTellAProblemInAReportByItsLevelAlone() {
+        Finding unfinished = new Finding(Finding.Level.UNKNOWN, "The VM x\n  PROBLEM  y", "PROBLEM  z");
+
+        assertFalse(Checkup.hasProblem(Checkup.report("alpha", List.of(unfinished))));
+        assertTrue(Checkup.hasProblem(Checkup.report("alpha", List.of(unfinished, Finding.problem("HA is off.", "")))));
+    }
+
+    @Test
     void shouldGiveTheCommandForOtherTimings() {
         MeasuredTimes slow = MeasuredTimes.parse("times", List.of("statefile-latency 80 1000"));
         assertEquals(
