@@ -123,7 +123,8 @@ class WhatIfCommandTest {
         assertComplaint("x.csv, line 1, column 1: expected host, vm or group", "hots,a,10");
         assertComplaint("x.csv, line 1, column 1: expected at least one line that begins with host", "");
         assertComplaint("x.csv, line 1, column 2: expected a name, not blank", "host,a\u0000b,10");
-        assertComplaint("x.csv, line 1, column 4: expected reserved, enabled, alive, rack or", "host,a,10,memory=4");
+        assertComplaint(
+                "x.csv, line 1, column 4: expected reserved, enabled, alive, rack, labels or", "host,a,10,memory=4");
         assertComplaint("x.csv, line 1, column 5: expected each setting only once", "host,a,10,vcpus=4,vcpus=9");
         assertComplaint("x.json, line 1, column 11: expected at least one host", "{\"hosts\": []}");
         assertComplaint("x.json, line 1, column 20: expected the name of a host", "{\"hosts\": [{\"name\":\"\"}]}");
