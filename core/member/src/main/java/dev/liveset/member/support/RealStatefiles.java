@@ -7,6 +7,8 @@ import dev.liveset.PoolConfig;
 import dev.liveset.StatefilePlace;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
+import dev.liveset.codec.formats.ForeignContent;
+import dev.liveset.codec.formats.PoolRecord;
 import dev.liveset.runtime.files.PrivateFiles;
 import dev.liveset.statefile.StatefileVdi;
 import java.io.IOException;
@@ -15,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
-/** Makes new statefiles on this machine's storage. It overwrites no file that holds anything else. */
+/** Makes new statefiles on this machine's storage. It overwrites no file or disk that holds anything else. */
 record RealStatefiles(MemberSettings settings, MemberWorld world) implements NewStatefiles {
     @Override
     public Disk format(PoolConfig pool, StatefilePlace wanted, MemberWorld.Formatter formatter) throws IOException {
@@ -32,6 +34,9 @@ record RealStatefiles(MemberSettings settings, MemberWorld world) implements New
                 world.makeRoom(wanted.disk(), StatefileFormat.sizeBytes(pool, wanted.maxVms()));
             }
             try (StatefileVdi opened = settings.open(world, wanted.disk())) {
+                if (file == null) {
+                    requireUnused(opened, wanted.disk(), pool);
+                }
                 formatter.format(opened);
             }
             return disk;
@@ -71,6 +76,22 @@ record RealStatefiles(MemberSettings settings, MemberWorld world) implements New
             throw new LivesetException(
                     LivesetException.Code.INVALID_CONFIG,
                     file + " exists and is not a statefile of this pool; give a new file.",
+                    e);
+        }
+    }
+
+    /** A format names the content that it knows, but would overwrite any other, such as a database's raw volume. */
+    private void requireUnused(StatefileVdi disk, String location, PoolConfig pool) throws IOException {
+        if (PoolRecord.isBlank(disk) || ForeignContent.on(disk) != null) {
+            return;
+        }
+        try {
+            int unused = StatefileMove.maxVms(disk, pool, settings.keys());
+        } catch (IOException e) {
+            throw new LivesetException(
+                    LivesetException.Code.INVALID_CONFIG,
+                    location + " holds data, and is not a statefile of this pool. Give an empty disk. If nobody needs"
+                            + " that data, first overwrite the disk's first MiB with zeros.",
                     e);
         }
     }
