@@ -39,6 +39,8 @@ class UpgradeCheckIT {
             "$a trust-keeper = yes", "--trust-keeper",
             "$a vm-program = /no/program", "/no/program",
             "s/= statefile/= misspelt/", "misspelt",
+            "s/= 6f1c/= 7f1c/", "generation",
+            "s/= balanced/= patient/", "timings",
             "s/= alpha/= beta/", "runs host alpha");
 
     @TempDir

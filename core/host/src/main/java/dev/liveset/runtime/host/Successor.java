@@ -1,7 +1,11 @@
 package dev.liveset.runtime.host;
 
+import dev.liveset.HostConfig;
 import dev.liveset.PoolConfig;
+import dev.liveset.runtime.state.ResumeNotes;
 import dev.liveset.runtime.support.Failures;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -11,6 +15,17 @@ import java.util.function.Function;
  */
 public final class Successor {
     private Successor() {}
+
+    /** Returns whether a host's agent, which keeps its resume record in this directory, runs with another configuration. */
+    public static boolean findsOtherConfig(Path resumeDirectory, PoolConfig pool) throws IOException {
+        for (HostConfig host : pool.hosts()) {
+            byte[] noted = ResumeNotes.bytesOf(resumeDirectory.resolve("life-" + host.id()));
+            if (noted != null && ResumeNotes.bindsToOtherConfig(noted, pool)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /**
      * Builds the host with the new configuration, and falls back to the old configuration if the build throws. Start
