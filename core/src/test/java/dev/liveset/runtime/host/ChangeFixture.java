@@ -14,6 +14,7 @@ import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
 import dev.liveset.codec.formats.PoolCodec;
 import dev.liveset.codec.formats.PoolEditions;
+import dev.liveset.codec.formats.StatefileRoom;
 import dev.liveset.codec.formats.StatefileStore;
 import dev.liveset.heartbeat.HeartbeatChannel;
 import dev.liveset.internal.Phase;
@@ -110,13 +111,13 @@ final class ChangeFixture implements AutoCloseable {
         PoolConfig handedOver;
 
         StatefileStore store;
-        private ChangeRunner changes;
+        ChangeRunner changes;
         private ChangePart agent;
         private final List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
         boolean readable;
 
         private final ArrayDeque<Datagram> inbox = new ArrayDeque<>();
-        private final HostSection section = new HostSection();
+        final HostSection section = new HostSection();
         private StatefileSnapshot snapshot;
         private ResumeNotes resumeNotes;
         private DiskMessages messages;
@@ -289,9 +290,13 @@ final class ChangeFixture implements AutoCloseable {
 
     /** The first {@code count} hosts of the pool are its members. */
     ChangeFixture(PoolConfig pool, int count) throws IOException {
+        this(pool, count, new StatefileRoom(ROOM, false));
+    }
+
+    ChangeFixture(PoolConfig pool, int count, StatefileRoom room) throws IOException {
         first = pool;
         liveset = HostSet.firstHosts(count);
-        StatefileFormat.format(disks.get(""), pool, ROOM, KEYS);
+        StatefileFormat.format(disks.get(""), pool, room, KEYS);
         StatefileFormat.setPoolState(disks.get(""), PoolState.ACTIVE, KEYS);
         for (int host = 0; host < count; host++) {
             members.add(new Member(host));

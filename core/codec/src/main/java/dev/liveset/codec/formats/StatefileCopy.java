@@ -96,7 +96,10 @@ public final class StatefileCopy {
     private final long[] listed = new long[HostSet.MAX_HOSTS];
 
     private volatile int maxVms;
-    private boolean isCompact = true;
+    private volatile boolean isCompact = true;
+    /** The hosts that last ran a release which can use only a compact statefile. */
+    private volatile long withoutLabels;
+
     private long cycles;
 
     /** Null unless a read has yet to be collected. */
@@ -140,7 +143,10 @@ public final class StatefileCopy {
         if (known > maxVms) {
             maxVms = known;
         }
-        isCompact &= regions.knownGeometry() == null || regions.knownGeometry().isCompact();
+        if (regions.knownGeometry() != null && !regions.knownGeometry().isCompact()) {
+            isCompact = false;
+        }
+        noteReleases(snapshot);
         boolean retries = ++cycles % RETRY_CYCLES == 0;
         collect();
         boolean mayRead = !readOwnRegions(regions, retries) && fetch == null;
@@ -165,6 +171,18 @@ public final class StatefileCopy {
                 sections.getBytes(HostSectionLayout.offset(host), hosts[host].section, 0, SECTION);
             }
         }
+    }
+
+    private void noteReleases(StatefileSnapshot snapshot) {
+        long found = withoutLabels;
+        for (int host = 0; host < hosts.length; host++) {
+            if (snapshot.status[host].usable()) {
+                HostSection section = snapshot.section[host];
+                boolean knowsLabels = HostSection.knowsLabels(section.incarnation, section.release);
+                found = knowsLabels ? HostSet.without(found, host) : HostSet.with(found, host);
+            }
+        }
+        withoutLabels = found;
     }
 
     private void collect() {
@@ -272,6 +290,11 @@ public final class StatefileCopy {
     /** Returns whether the lost disk was {@linkplain Geometry#isCompact compact}, or was never read. */
     public boolean isCompact() {
         return isCompact;
+    }
+
+    /** Returns the hosts that could use the lost disk, but no disk with room for labels. Any thread may ask. */
+    public long hostsThatNeedCompact() {
+        return isCompact ? withoutLabels : HostSet.EMPTY;
     }
 
     /** Returns the number of VMs that the lost disk had room for. */

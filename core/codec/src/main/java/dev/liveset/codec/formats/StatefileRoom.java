@@ -46,6 +46,11 @@ public record StatefileRoom(int maxVms, boolean isCompact) {
                 : geometry(pool.hostCount()).statefileBytes();
     }
 
+    /** Whether the disk is too small for the layout with room for labels. */
+    public static boolean holdsOnlyCompact(StatefileVdi disk, PoolConfig pool, int maxVms) throws IOException {
+        return disk.sizeBytes() < new StatefileRoom(maxVms, false).sizeBytes(pool);
+    }
+
     public Geometry geometry(int hosts) {
         return new Geometry(hosts, maxVms, isCompact);
     }
@@ -54,8 +59,8 @@ public record StatefileRoom(int maxVms, boolean isCompact) {
     public void requireLayoutFor(boolean wasCompact) {
         if (isCompact && !wasCompact) {
             throw LivesetException.invalid(
-                    "The new disk was formatted by an older release, and has no room for the pool's labels;"
-                            + " format it with this release.");
+                    "The new disk has no room for the pool's labels, because it is too small or an older release has"
+                            + " formatted it; format a larger one with this release.");
         }
     }
 }

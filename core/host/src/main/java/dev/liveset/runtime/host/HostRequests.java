@@ -111,6 +111,11 @@ public final class HostRequests {
         return changes == null ? 0 : changes.lastMaxVms();
     }
 
+    /** Returns whether a host of the pool, as last read, can use only a statefile with the layout of release 0.8.0. */
+    public boolean needsCompactDisk() {
+        return changes != null && changes.needsCompactDisk();
+    }
+
     private CompletableFuture<CommandResult> change(ObjLongConsumer<ChangeRunner> request) {
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         long id = newCommand(answer, CommandResult.Status.UNKNOWN);

@@ -101,11 +101,12 @@ public final class StatefileChanges {
         StatefileMove.requireRoom(present, room);
         // Ask before the new file exists, because it may have the path of the old one.
         boolean isGone = neverReturns || (pool.edition().mirror() == null && disks.wasDeleted(pool));
+        boolean needsCompact = agent.host().requests().needsCompactDisk();
         PoolEditor.commit(call);
         return tasks.call(() -> disks.format(
                         pool,
                         new StatefilePlace(location, room),
-                        to -> StatefileMove.prepareReplacement(to, pool, room, settings.keys())))
+                        to -> StatefileMove.prepareReplacement(to, pool, room, settings.keys(), needsCompact)))
                 .thenCompose(disk -> tasks.begin(() -> editor.switchTo(call, disk.place(), isGone))
                         .exceptionallyCompose(failure -> discardIfRefused(disk, failure)));
     }
