@@ -144,9 +144,9 @@ final class ProblemSearch {
                     Code.HOST_RELEASE_TOO_OLD,
                     host,
                     0,
-                    host.name() + " runs a release before " + ReleaseCheck.OLDEST + ".",
+                    host.name() + " runs a release that is too old for this pool.",
                     host.isLive()
-                            ? "Upgrade it to " + ReleaseCheck.OLDEST + "."
+                            ? "Upgrade it, to " + ReleaseCheck.OLDEST + " first if it is older."
                             : "The pool does not take it in. Stop Liveset there, and upgrade it.");
         }
     }

@@ -106,8 +106,16 @@ final class HeartbeatOutput {
         statefile.advanceBesideCycles(nowNanos, effects);
     }
 
+    /** The first section of an older host may already ask to join. */
+    void onRead() {
+        if (quorum.online()) {
+            releases.onTable(recovery.table());
+        }
+        refuseJoins();
+    }
+
     /** Tells the quorum which hosts it must not take in. */
-    void refuseJoins() {
+    private void refuseJoins() {
         quorum.refuseJoins(unwelcome | packets.unfit() | releases.older());
     }
 }

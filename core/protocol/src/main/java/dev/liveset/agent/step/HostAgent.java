@@ -96,7 +96,7 @@ public final class HostAgent {
         stalls.onStep(nowNanos);
         rules.hit(events.take(nowNanos, event));
         if (event instanceof Event.StatefileRead) {
-            output.refuseJoins(); // The first section of an older host may already ask to join.
+            output.onRead();
         }
         if (!ended()) {
             quorum.weigh(parts.linkEvidence.weight(nowNanos, parts.packets.isLossyWithAll(nowNanos)));

@@ -2,6 +2,7 @@ package dev.liveset.agent.step;
 
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
+import dev.liveset.recovery.table.PoolTable;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
 import dev.liveset.statefile.sections.StatefileSnapshot;
@@ -27,6 +28,12 @@ public final class ReleaseCheck {
     private long moved;
     /** The hosts whose last section is of an older release. */
     private long older;
+    /** The hosts whose last section is of a release that knows no labels. */
+    private long withoutLabels;
+    /** Those of them that cannot read this pool's statefile or table. */
+    private long unable;
+
+    private boolean hasNewLayout;
     /** The hosts whose last section shows them in a liveset. */
     private long members;
     /** The hosts that a running liveset, or this host's last one, does not have. */
@@ -41,6 +48,7 @@ public final class ReleaseCheck {
     public void onRead(long nowNanos, StatefileSnapshot snapshot) {
         firstReadNanos = seen == HostSet.EMPTY ? nowNanos : firstReadNanos;
         outside = HostSet.EMPTY;
+        hasNewLayout = snapshot.maxVms > 0 && !snapshot.isCompact;
         for (long rest = pool.countedHosts(); rest != 0; rest &= rest - 1) {
             int host = HostSet.lowest(rest);
             if (snapshot.status[host] == SectionStatus.VALID) {
@@ -62,7 +70,32 @@ public final class ReleaseCheck {
         if (host != self) {
             members = isMember ? HostSet.with(members, host) : HostSet.without(members, host);
             older = isOlder(section) && !isEnding ? HostSet.with(older, host) : HostSet.without(older, host);
+            boolean lacksLabels = section.trailer && !HostSection.knowsLabels(section.incarnation, section.release);
+            withoutLabels = lacksLabels ? HostSet.with(withoutLabels, host) : HostSet.without(withoutLabels, host);
         }
+    }
+
+    /**
+     * Called on a member after each read. A host that cannot read the table would never promise, so no VM could start
+     * while it is in the liveset.
+     */
+    void onTable(PoolTable table) {
+        boolean hasUnable = withoutLabels != HostSet.EMPTY && (hasNewLayout || hasLists(table));
+        unable = hasUnable ? withoutLabels : HostSet.EMPTY;
+    }
+
+    private static boolean hasLists(PoolTable table) {
+        for (int host = 0; host < table.hostAttributes().size(); host++) {
+            if (table.hostAttributes(host).hasLists()) {
+                return true;
+            }
+        }
+        for (int place = 0; place < table.vms().size(); place++) {
+            if (table.vms().get(place).attributes().hasLists()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Releases before {@link #OLDEST} write no number, and xhad writes no trailer. */
@@ -70,9 +103,9 @@ public final class ReleaseCheck {
         return section.trailer && section.release == 0;
     }
 
-    /** Returns the other hosts whose last section is of an older release, whether or not they are running. */
+    /** Returns the other hosts whose last section is of a release that is too old for this pool, running or not. */
     long older() {
-        return older;
+        return older | (unable & withoutLabels);
     }
 
     /**
