@@ -247,9 +247,22 @@ public final class MasterTable {
 
     /** Whether the statefile has room for a note on this VM's move or stop, beside those that must be there. */
     boolean hasRoomForNote(VmRecord record, RecoveryView view) {
-        long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes();
+        long free = AttributeSpace.room(vms.size(), settings, view) - attributeBytes() - promisedNoteBytes();
         return free >= (notes(VmNote.TO).size() + notes(VmNote.FORCED).size() + 1L) * MAX_MOVE_NOTE_BYTES
                 && AttributeSpace.textBytes(record.attributes()) + MAX_MOVE_NOTE_BYTES < Attributes.MAX_BYTES;
+    }
+
+    /** Returns the room of the notes without which an accepted resize or {@code protect} would be lost. */
+    long promisedNoteBytes() {
+        long count = notes(VmNote.RESIZE).size();
+        count += notes(VmNote.NEXT_RESOURCES).size() + notes(VmNote.OFFERED).size();
+        return count * MAX_MOVE_NOTE_BYTES;
+    }
+
+    /** Whether any VM or host has labels, requirements or resources. */
+    boolean hasLists() {
+        return hostAttributes.stream().anyMatch(Attributes::hasLists)
+                || vms.stream().anyMatch(vm -> vm.attributes().hasLists());
     }
 
     boolean hasQueuedMove(VmRecord record) {

@@ -16,18 +16,10 @@ public final class AttributeSpace {
     private static final int ENTRY_BYTES = 8;
     private static final int LIST_MARKS = 3;
 
-    /** What a compact statefile keeps free for each VM's notes: enough for a move or a forced stop of every VM. */
-    private static final int NOTE_BYTES = 64;
-
     /** Any other statefile has room for the most that each owner can have. */
     private static final long UNLIMITED = Integer.MAX_VALUE;
 
     private AttributeSpace() {}
-
-    /** Returns how many bytes settings and labels may take beside this many VMs. The rest is kept for the notes. */
-    public static long roomForSettings(int vms, RecoverySettings settings, RecoveryView view) {
-        return room(vms, settings, view) - (long) NOTE_BYTES * vms;
-    }
 
     /** Returns how many bytes of attributes fit beside this many VMs. */
     public static long room(int vms, RecoverySettings settings, RecoveryView view) {
@@ -40,8 +32,12 @@ public final class AttributeSpace {
     }
 
     public static int bytes(Attributes of) {
-        int lists = of.hasLists() ? LIST_MARKS + bytes(of.labels()) + bytes(of.requires()) + bytes(of.resources()) : 0;
-        return of.isEmpty() ? 0 : textBytes(of) + lists;
+        return of.isEmpty() ? 0 : textBytes(of) + listBytes(of);
+    }
+
+    /** Returns what the labels, requirements and resources add to an entry. */
+    public static int listBytes(Attributes of) {
+        return of.hasLists() ? LIST_MARKS + bytes(of.labels()) + bytes(of.requires()) + bytes(of.resources()) : 0;
     }
 
     /** Returns the size of an entry without its lists, which {@link Attributes#MAX_BYTES} does not count. */
