@@ -88,6 +88,8 @@ final class RebalancingRest {
         } else if (picture.vms().get(move.vm()).state() != PoolPicture.VmState.RUNS
                 || !mobility.equals(VmMobility.FREE)) {
             why = "cannot migrate now";
+        } else if (!isForRoom && AutoMoves.hasLostItsLabel(vm)) {
+            why = "requires a label that its host lacks, and a changed label moves nothing by itself";
         } else if (!isForRoom && !leftAlone.isEmpty()) {
             why = "was placed by hand, or has failed to migrate, and is left alone for up to " + leftAlone
                     + " more minutes";
