@@ -21,6 +21,7 @@ import dev.liveset.recovery.ForwardingHypervisor;
 import dev.liveset.recovery.Permit;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmSpec;
+import dev.liveset.sim.world.SimPool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,9 +32,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Labels, required labels and countable resources, as a client uses them. */
 @Tag("slow")
@@ -211,12 +215,13 @@ class LabelsTest {
     @Test
     void shouldMoveNothingWhenALabelChanges() {
         pool.start();
+        done(operations().setPool("rebalance", "auto"));
         done(operations().labelHost(host("h2"), "gpu", "a100"));
         UUID vm = run(spec -> spec.require("gpu", "a100"));
 
         done(operations().labelHost(host("h3"), "gpu", "a100"));
         done(operations().labelHost(host("h2"), "gpu", null));
-        pool.run(Duration.ofMinutes(2));
+        pool.run(Duration.ofMinutes(8));
 
         assertEquals("h2", hostOf(vm));
         assertEquals(1, pool.bootsOf(vm));
@@ -305,6 +310,35 @@ class LabelsTest {
     }
 
     @Test
+    void shouldFreeNoResourceOfARunningVmForLackOfRoomInItsList() {
+        pool.start();
+        String present = "a".repeat(40);
+        Map<String, String> other = Map.of("resources", "b".repeat(40) + "=1");
+        giveEachHost(present, 1);
+        UUID vm = run(spec -> spec.resource(present, 1));
+
+        assertRefused("Stop the VM first", operations().setVm(vm, other));
+        done(operations().stop(vm).done());
+        done(operations().setVm(vm, other));
+    }
+
+    @Test
+    void shouldGiveANewHostNoLabelOfTheOneThatWasRemoved() {
+        pool.spareMachines(1).start();
+        done(operations().labelHost(host("h3"), "gpu", "a100"));
+        UUID vm = run(spec -> spec.require("gpu", "a100"));
+        pool.play("0 power-off h3").run(Duration.ofSeconds(40));
+        pool.await(pool.member("h1").eject(host("h3")));
+        TestHost added = pool.newMachine();
+        pool.await(pool.member("h1").admit(added.id(), added.name()));
+        pool.play("0 power-on " + added.name()).run(Duration.ofSeconds(30));
+        assertEquals("", hostOf(vm));
+
+        done(pool.member("h1").operations().labelHost(added.id(), "gpu", "a100"));
+        pool.runUntil(() -> hostOf(vm).equals(added.name()), Duration.ofSeconds(30));
+    }
+
+    @Test
     void shouldCountAtMostSixteenResources() {
         pool.start();
         for (int number = 0; number < 16; number++) {
@@ -354,7 +388,54 @@ class LabelsTest {
         assertEquals(Reason.NO_ROOM, result.reason());
         assertTrue(result.sentence().contains("move the pool"), result::toString);
         done(operations().forceStop(first).done());
+        done(operations().setHost(host("h1"), Map.of("cordoned", "yes", "rack", "r".repeat(20))));
         done(operations().update(first, vm -> vm.label("a", "shorter")));
+    }
+
+    @Test
+    void shouldUseAllRoomOfAnUpgradedStatefileWithoutLabels() {
+        useStatefileOfLastRelease();
+        pool.start();
+        List<VmSpec> all =
+                Stream.generate(() -> spec(vm -> vm)).limit(SimPool.MAX_VMS).toList();
+        all.stream().map(operations()::protect).toList().forEach(this::done);
+        UUID first = all.get(0).vm().uuid();
+        done(operations().start(first).done());
+
+        assertRefused("move the pool", operations().labelHost(host("h1"), "a", "1"));
+        done(operations().setHost(host("h1"), Map.of("rack", "a")));
+        done(operations().setVm(first, Map.of("prefer", "h2", "memory", "32")));
+        done(operations().forceStop(first).done());
+        done(operations().start(first, host("h3")).done());
+        pool.play("0 power-off h3");
+        pool.runUntil(() -> all.stream()
+                .noneMatch(vm -> Set.of("", "h3").contains(hostOf(vm.vm().uuid()))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepAHostOfTheLastReleaseOutOfAPoolThatItCannotRead(boolean hasOldStatefile) {
+        if (hasOldStatefile) {
+            useStatefileOfLastRelease();
+        }
+        pool.start();
+        UUID vm = run(spec -> hasOldStatefile ? spec.label("a", "1") : spec);
+        pool.play("0 power-off h3").run(Duration.ofSeconds(30));
+        pool.world().host(2).givenConfig().installLastRelease(1);
+        pool.play("0 power-on h3");
+        pool.run(Duration.ofSeconds(15));
+
+        List<Problem> problems = pool.await(pool.member("h1").view()).problems();
+        assertTrue(
+                problems.stream().anyMatch(one -> one.code() == Problem.Code.HOST_RELEASE_TOO_OLD), problems::toString);
+        assertEquals(
+                Set.of(host("h1"), host("h2")), Set.copyOf(pool.member("h1").live()));
+        done(pool.member("h1").operations().restart(vm).done());
+
+        pool.play("0 power-off h3").run(Duration.ofSeconds(5));
+        pool.world().host(2).givenConfig().installLastRelease(-1);
+        pool.play("0 power-on h3");
+        pool.runUntil(() -> pool.member("h1").live().contains(host("h3")));
     }
 
     @Test

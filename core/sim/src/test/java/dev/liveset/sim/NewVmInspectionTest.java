@@ -1,6 +1,7 @@
 package dev.liveset.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Reason;
@@ -122,6 +123,57 @@ class NewVmInspectionTest extends PoolFixture {
         Instant asked = pool.now();
         done(protect("gpu", 1024));
         assertTrue(Duration.between(asked, pool.now()).toSeconds() < 8);
+    }
+
+    /** A host that has just died makes the inspection last. */
+    private CompletableFuture<CommandResult> offerSlowly(String name) {
+        pool.start().play("power-off h4");
+        vms.put(name, new UUID(0, 1));
+        VmSpec vm = VmSpec.builder(vms.get(name), name).memoryMib(1024).build();
+        CompletableFuture<CommandResult> result = pool.member("h2").operations().protect(vm);
+        pool.runUntil(
+                () -> MemberAccess.of(pool.member("h3")).host().status().table().find(vm.vm()) != null);
+        return result;
+    }
+
+    @Test
+    void shouldNotRemoveAVmThatAnotherCommandHasAddedMeanwhile() {
+        begin();
+        CompletableFuture<CommandResult> offered = offerSlowly("gpu");
+        done(pool.member("h3").operations().add(vms.get("gpu"), "gpu", 1024, Map.of()));
+
+        done(offered);
+        assertEquals(1, view().vms().size());
+    }
+
+    @Test
+    void shouldNotHoldAConfirmationBackForAnInspection() {
+        begin("h2", "h3");
+        CompletableFuture<CommandResult> offered = offerSlowly("gpu");
+
+        pool.await(pool.member("h2").operations().confirmOff(host("h4"), 1));
+        assertFalse(offered.isDone());
+        done(offered);
+    }
+
+    @Test
+    void shouldLeaveNoRefusedVmBehindIfTheMasterDiesDuringTheInspection() {
+        begin();
+        pool.start();
+        VmSpec vm = VmSpec.builder(new UUID(0, 1), "gpu").memoryMib(1024).build();
+        CompletableFuture<CommandResult> result = pool.member("h2").operations().protect(vm);
+        pool.runUntil(
+                () -> MemberAccess.of(pool.member("h3")).host().status().table().find(vm.vm()) != null);
+        pool.play("power-off h1");
+
+        Status first = pool.await(result).status();
+        pass(60);
+        if (first == Status.UNKNOWN) {
+            first = pool.await(pool.member("h2").operations().protect(vm)).status();
+        }
+        assertEquals(Status.REFUSED, first);
+        pass(5);
+        assertEquals(List.of(), pool.await(pool.member("h3").view()).vms());
     }
 
     @ParameterizedTest

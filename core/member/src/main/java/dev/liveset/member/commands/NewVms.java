@@ -3,6 +3,7 @@ package dev.liveset.member.commands;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.liveset.HostSet;
+import dev.liveset.Reason;
 import dev.liveset.VmId;
 import dev.liveset.member.supervisor.PendingCommands;
 import dev.liveset.member.support.MemberWorld;
@@ -52,7 +53,7 @@ final class NewVms {
 
     /** Like {@link PendingCommands#submitUntilRead}. */
     CompletableFuture<CommandResult> submitUntilRead(PoolCommand command) {
-        if (!commands.host().inspectsVms()) {
+        if (goesAtOnce(command)) {
             return commands.submitUntilRead(command);
         } else if (command instanceof PoolCommand.Protect protect) {
             return inTurn(command, true, () -> protect(protect.vm(), 1));
@@ -67,13 +68,18 @@ final class NewVms {
 
     /** Like {@link PendingCommands#submitUntilDurable}. The caller waits for any inspection. */
     CompletableFuture<CommandResult> submitUntilDurable(PoolCommand command) {
-        if (!commands.host().inspectsVms()) {
+        if (goesAtOnce(command)) {
             return commands.submitUntilDurable(command);
         }
         PoolCommand given = command instanceof PoolCommand.DefineVm define
                 ? new PoolCommand.DefineVm(Inspection.askedFor(define.vm()))
                 : command;
         return inTurn(command, false, () -> commands.submitUntilDurable(given));
+    }
+
+    /** The host that a confirmation names could restart while it waits, and earlier commands may be waiting for it. */
+    private boolean goesAtOnce(PoolCommand command) {
+        return !commands.host().inspectsVms() || command instanceof PoolCommand.ConfirmHostDead;
     }
 
     /** @param holdsTurn whether the next command waits for this one's result, and not only until it is given */
@@ -115,9 +121,8 @@ final class NewVms {
     private CompletableFuture<CommandResult> protect(VmRecord vm, int round) {
         return commands.submitUntilRead(new PoolCommand.Protect(Inspection.askedFor(vm)))
                 .thenCompose(result -> {
-                    if (result.status() == Status.REFUSED && round > 1) {
-                        return await(vm.vm(), stored -> stored == null, READ_NANOS)
-                                .thenApply(any -> result);
+                    if (isRefusal(result) && round > 1) {
+                        return afterRefusal(vm.vm(), result);
                     }
                     VmRecord stored = find(vm.vm());
                     boolean isJudged = stored != null && !Inspection.isOffered(stored);
@@ -126,13 +131,42 @@ final class NewVms {
                     }
                     // A master of 0.8.0 that has taken over does not know the offer.
                     return (round == MOST_ROUNDS
-                                    ? commands.submitUntilRead(new PoolCommand.StartVm(vm.vm(), -1))
+                                    ? startOrRemove(vm.vm())
                                     : awaitInspection(vm.vm()).thenCompose(any -> protect(vm, round + 1)))
                             .thenApply(later -> later.status() == Status.DONE
                                             && result.warning().isPresent()
                                     ? result
                                     : later);
                 });
+    }
+
+    private CompletableFuture<CommandResult> startOrRemove(VmId vm) {
+        return commands.submitUntilRead(new PoolCommand.StartVm(vm, -1)).thenCompose(result -> {
+            if (!isRefusal(result) || !isOffered(vm)) {
+                return completedFuture(result);
+            }
+            return commands.submitUntilRead(new PoolCommand.RemoveVm(vm)).thenCompose(any -> afterRefusal(vm, result));
+        });
+    }
+
+    private static boolean isRefusal(CommandResult result) {
+        return result.status() == Status.REFUSED || result.status() == Status.NOT_MASTER;
+    }
+
+    /** A refusal says that nothing has changed. That is untrue if no master has judged the offer, which is still there. */
+    private CompletableFuture<CommandResult> afterRefusal(VmId vm, CommandResult refusal) {
+        boolean isVerdict = refusal.reason() == Reason.NO_ROOM || refusal.reason() == Reason.BREAKS_FAILOVER_PLAN;
+        return await(vm, stored -> stored == null, READ_NANOS)
+                .thenApply(any -> isVerdict || !isOffered(vm)
+                        ? refusal
+                        : refusal.withStatus(Status.UNKNOWN)
+                                .withSentence("The VM was added, but not started; repeat the command. "
+                                        + refusal.sentence()));
+    }
+
+    private boolean isOffered(VmId vm) {
+        VmRecord stored = find(vm);
+        return stored != null && Inspection.isOffered(stored);
     }
 
     private CompletableFuture<Boolean> awaitInspection(VmId vm) {

@@ -45,10 +45,7 @@ final class InspectionWait {
         VmId vm = protect.vm().vm();
         boolean waits = Inspection.isAskedFor(protect.vm())
                 && table.notes(VmNote.UNINSPECTED).containsKey(vm);
-        return table.notes(VmNote.OFFERED).containsKey(vm)
-                && !waits
-                && !table.find(vm).desiredRunning()
-                && table.find(vm).assignment() == null;
+        return table.notes(VmNote.OFFERED).containsKey(vm) && !waits && Inspection.hasNeverRun(table.find(vm));
     }
 
     void begin(VmId vm, RecoveryView view) {
@@ -87,8 +84,22 @@ final class InspectionWait {
         table.editNote(VmNote.UNINSPECTED, vm, Inspection.note(awaited & hosts));
     }
 
+    /** A VM that has run is the pool's, even if it later loses its assignment. */
+    private void dropVoidOffers() {
+        Map<VmId, String> offers = table.notes(VmNote.OFFERED);
+        if (offers.isEmpty()) {
+            return;
+        }
+        for (VmId vm : List.copyOf(offers.keySet())) {
+            if (!Inspection.hasNeverRun(table.find(vm))) {
+                table.note(VmNote.OFFERED, vm, "");
+            }
+        }
+    }
+
     /** Allocates nothing while no VM is new. */
     void advance(RecoveryView view) {
+        dropVoidOffers();
         Map<VmId, String> notes = table.notes(VmNote.UNINSPECTED);
         if (notes.isEmpty()) {
             sinceNanos.clear();

@@ -1,5 +1,6 @@
 package dev.liveset.recovery.master;
 
+import dev.liveset.failover.search.Room;
 import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.regions.VmNote;
 import dev.liveset.recovery.table.Claim;
@@ -32,6 +33,14 @@ final class Sizes {
     VmRecord reserved(VmRecord wanted, RecoveryView view) {
         VmRecord known = table.find(wanted.vm());
         return known != null && mayRun(known, view) ? Resize.atLeast(known, wanted) : wanted;
+    }
+
+    /** Whether the VM may be running with resources that do not fit into one list with the wanted ones. */
+    boolean cannotReserve(VmRecord wanted, RecoveryView view) {
+        VmRecord known = table.find(wanted.vm());
+        return known != null
+                && mayRun(known, view)
+                && !Room.areWithin(known.resources(), reserved(wanted, view).resources());
     }
 
     /** Stores the {@link #reserved} record, and notes what is wanted. */

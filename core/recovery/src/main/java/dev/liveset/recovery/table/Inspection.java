@@ -46,7 +46,12 @@ public record Inspection(String tag, boolean hasObstacle, long largerMib) {
     }
 
     public static boolean isOffered(VmRecord stored) {
-        return !stored.attributes().get(OFFERED_KEY).isEmpty() && !stored.desiredRunning();
+        return !stored.attributes().get(OFFERED_KEY).isEmpty() && hasNeverRun(stored);
+    }
+
+    /** An offer's note is void otherwise. A master of 0.8.0 leaves it on a VM that it starts. */
+    public static boolean hasNeverRun(VmRecord vm) {
+        return !vm.desiredRunning() && vm.assignment() == null;
     }
 
     public static long awaitedHosts(VmRecord stored) {
