@@ -99,11 +99,9 @@ final class Lifecycle {
             stay(departure.isOverdue(nowNanos) ? Departure.OVERDUE : Departure.VM_ARRIVED);
             return RuleBranch.LEAVE_CALLED_OFF;
         }
-        // A host that has not announced itself has no goodbye to write. Until its first manifest, it has claimed
-        // nothing.
+        // A host that has not announced itself has no goodbye to write.
         boolean isUnseen = !parts.statefile.writes();
-        boolean mayDisarm = parts.recovery.durablyDisarmed() && parts.proof.mayDisarm();
-        endIf(departure.advance(nowNanos, mayDisarm || isUnseen && !parts.recovery.readyToJoin()));
+        endIf(departure.advance(nowNanos, mayEnd(isUnseen)));
         if (isUnseen) {
             onSectionWritten(true);
         } else if (departure.saysGoodbye()) {
@@ -111,6 +109,15 @@ final class Lifecycle {
             parts.quorum.sayGoodbye();
         }
         return null;
+    }
+
+    /** Whether the statefile says all that the pool must know once this agent is gone. */
+    private boolean mayEnd(boolean isUnseen) {
+        if (isUnseen && !parts.recovery.readyToJoin()) {
+            // The agent has claimed nothing yet. But the pool would restart a VM that was started here at boot.
+            return !parts.recovery.hasUnrecordedVms();
+        }
+        return parts.recovery.durablyDisarmed() && parts.proof.mayDisarm();
     }
 
     /** Called when a write of this host's section has completed. {@code saidExcluded} is the flag that it contained. */

@@ -309,6 +309,11 @@ public final class TableRecovery implements VmRecovery {
     }
 
     @Override
+    public boolean hasUnrecordedVms() {
+        return start.hasUnrecordedVms();
+    }
+
+    @Override
     public boolean mayLiveOn() {
         return start.isTaken() || start.hasFoundOwnIncarnation();
     }

@@ -106,6 +106,11 @@ public interface VmRecovery {
      */
     boolean readyToJoin();
 
+    /** Returns whether the agent has found running VMs or is listing them, and has no durable manifest yet. */
+    default boolean hasUnrecordedVms() {
+        return false;
+    }
+
     /**
      * Returns whether the agent may feed the watchdog when it continues the run of a previous agent process, without a
      * reboot. The agent must first recover enough of the previous agent's state.
