@@ -12,7 +12,7 @@ all_stages() {
     printf '%s\n' quick lint jdk25:{quick,slow} simulations planted libraries processes libvirt takeovers models \
         seeds:{A-O,P-Z} matrix:responsive/{2,3}/xenserver/{pool,outside} \
         matrix:balanced/{2,3}/{xenserver,majority}/{pool,outside} sweep:{2,3,5} \
-        nights:{quiet,death,plan,damage,reboots} \
+        nights:{quiet,death,plan,damage,reboots} clouds \
         years:{1-25,26-50,51-75,76-100} campaign:{xenserver,majority,large} \
         days:{1-12,13-25,26-50,51-75,76-100} soak endurance busy large storage drivers
     # Xen has one stage for all its classes, and the comparison with Pacemaker is a benchmark.

@@ -183,6 +183,14 @@ stage_nights() {
         -Dliveset.nights="$((first + 1))-$((first + count))"
 }
 
+# 200 clouds of 16 hosts and 20 tenants, each with its chores and faults.
+stage_clouds() {
+    local first
+    first=$(first_seed)
+    slow_tests -pl core/sim -am -Dtest=CloudsTest -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dliveset.clouds="$((first + 1))-$((first + 200))"
+}
+
 # Simulated years of a pool's life, every second one with automatic rebalancing.
 stage_years() {
     local first
