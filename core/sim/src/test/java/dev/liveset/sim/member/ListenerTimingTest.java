@@ -307,7 +307,9 @@ class ListenerTimingTest extends ShippedPool {
         pool.play("storage-latency 600 all");
         pool.await(
                 pool.member("h3").operations().migrate(vms.get("db"), id("h3")).written());
-        pool.run(Duration.ofMillis(9_200)).play(fault);
+        Journal master = pool.member("h1").journal();
+        pool.runUntil(() -> master.history().stream().anyMatch(event -> event.type() == JournalEvent.Type.VM_MIGRATED))
+                .play(fault);
     }
 
     /** The source's entry never comes, so the destination must keep its own report for longer than the master is silent. */
