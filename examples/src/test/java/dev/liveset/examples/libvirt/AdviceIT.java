@@ -31,13 +31,23 @@ class AdviceIT extends OperatorStory {
         stop(vm);
     }
 
+    private void awaitItsEndNoted(String vm) throws Exception {
+        Path note = pair.definitions().resolve(".marks/" + order("vm get " + vm + " uuid") + ".ends");
+        await("its end is noted", () -> Files.exists(note));
+    }
+
     @Test
     void shouldOverruleEachDoubtAboutTheDisksForOneStart() throws Exception {
         String vm = "a-name-so-long-that-the-remedy-would-not-fit-into-a-reason";
         protect(vm);
         stop(vm);
-        // Both copies of the stamp must go at once, or a host restores one from the other.
-        pair.type("h1", "cd images && mv %1$s stamped && mkdir -m755 %1$s && mv stamped/disk.qcow2 %1$s".formatted(vm));
+        awaitItsEndNoted(vm);
+        // Both copies of the stamp must go at once, or a host restores one from the other. The image needs an earlier
+        // time too, or it counts as a sound copy.
+        pair.type(
+                "h1",
+                "cd images && mv %1$s stamped && mkdir -m755 %1$s && touch -d yesterday %2$s && mv %2$s %1$s"
+                        .formatted(vm, "stamped/disk.qcow2"));
         startAsAdvised(vm, "does not see the disks");
 
         Files.writeString(shared(vm, ".run"), "<liveset-run");
@@ -81,9 +91,7 @@ class AdviceIT extends OperatorStory {
                 "virsh desc %1$s --live remembered && virsh managedsave %1$s && rm -r images/%1$s/.liveset*"
                         .formatted(vm));
         await("it stays down", () -> order("vm get " + vm + " power-state").equals("halted"));
-        await(
-                "its end is noted",
-                () -> Files.exists(pair.definitions().resolve(".marks/" + order("vm id " + vm) + ".ends")));
+        awaitItsEndNoted(vm);
         pair.type("h1", "touch -d yesterday images/" + vm + "/disk.qcow2");
         order("vm set " + vm + " hosts=" + host);
         follow("h1", refusal(vm));
