@@ -104,7 +104,11 @@ class EveryWayInIT {
                 pool.operations().start(db.vm().uuid()).done().get().orThrow();
             }
 
-            CommandResult second = pool.operations().protect(vm("web").build()).get();
+            VmSpec web = vm("web").build();
+            if (hasLibvirt) {
+                shareDefinition(way.alpha, web.vm().uuid(), "web");
+            }
+            CommandResult second = pool.operations().protect(web).get();
             assertEquals(CommandResult.Status.REFUSED, second.status(), second::sentence);
             assertEquals(Reason.BREAKS_FAILOVER_PLAN, second.reason(), second::sentence);
 
@@ -163,6 +167,15 @@ class EveryWayInIT {
                     <os><type arch='x86_64'>hvm</type></os><devices>%s</devices></domain>" >domain.xml &&
                 virsh define domain.xml\
                 """.formatted(name, memoryMib, device));
+    }
+
+    /** Without a definition, the hosts' inspection would refuse the VM before its size is judged. */
+    private static void shareDefinition(PrivateMachine machine, UUID id, String name) throws Exception {
+        machine.type("""
+                echo "<domain type='qemu'><name>%s</name><uuid>%s</uuid><memory unit='MiB'>%d</memory>
+                    <os><type arch='x86_64'>hvm</type></os></domain>" >domain.xml &&
+                install -m 600 domain.xml /mnt/shared/domains/%2$s.xml\
+                """.formatted(name, id, VM_MIB));
     }
 
     private static void assertEndsWithoutAReset(WayIn way, PoolClient pool) throws Exception {
