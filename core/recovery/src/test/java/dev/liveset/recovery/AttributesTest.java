@@ -60,20 +60,19 @@ class AttributesTest {
     }
 
     @Test
-    void shouldRefuseWhatWouldTakeTheRoomOfTheNotesOnACompactStatefile() {
-        // 11 records with their notes leave 128 bytes of the region's one page.
+    void shouldRefuseWhatWouldNotFitInTheRegion() {
+        // 15 records leave 152 bytes of the region's one page.
         RecoveryFixture full = RecoveryFixture.online(0, 1, 15, new SearchingPlanner());
         full.view.lockHolder = 0;
         full.settle();
-        for (int vm = 1; vm <= 11; vm++) {
+        for (int vm = 1; vm <= 15; vm++) {
             VmRecord record = MasterFixture.vm(new VmId(0, vm), 1, VmRecord.Protection.RESTART);
-            done(full, PoolCommand.add(vm <= 7 ? record.withAttributes(new Attributes("together=1")) : record));
+            done(full, PoolCommand.add(vm <= 5 ? record.withAttributes(new Attributes("together=1")) : record));
         }
         assertTrue(refused(full, PoolCommand.editHost(0, RACK)).contains("no room"));
-        done(full, PoolCommand.unmirrored(new VmId(0, 1), 0));
-        done(full, new PoolCommand.RemoveVm(new VmId(0, 11)));
+        done(full, new PoolCommand.RemoveVm(new VmId(0, 15)));
         done(full, PoolCommand.editHost(0, RACK));
-        assertTrue(refused(full, PoolCommand.add(MasterFixture.vm(new VmId(0, 11), 1, VmRecord.Protection.RESTART)))
+        assertTrue(refused(full, PoolCommand.add(MasterFixture.vm(new VmId(0, 15), 1, VmRecord.Protection.RESTART)))
                 .contains("no room"));
     }
 }
