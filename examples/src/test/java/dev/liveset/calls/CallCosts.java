@@ -45,7 +45,7 @@ final class CallCosts {
         pool.importVms(vms - 1, true);
         pool.settle();
         print("(ten idle seconds)", CpuMeter.measure(() -> {
-            MeasuredPool.pause(10_000);
+            CpuMeter.idle(10_000);
             return null;
         }));
         for (Call call : EveryCall.questions(pool)) {

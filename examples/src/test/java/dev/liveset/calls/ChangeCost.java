@@ -56,14 +56,14 @@ final class ChangeCost {
     public static void main(String[] arguments) {
         try {
             run(Path.of(arguments[0]), Integer.parseInt(arguments[1]), arguments.length > 2 ? arguments[2] : "");
-        } catch (IOException | InterruptedException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             System.err.println("The measurement has failed: " + e);
             Runtime.getRuntime().halt(1);
         }
         Runtime.getRuntime().halt(0); // A member with running VMs refuses to leave.
     }
 
-    private static void run(Path directory, int vms, String settings) throws IOException, InterruptedException {
+    private static void run(Path directory, int vms, String settings) throws IOException {
         List<InstantHypervisor> hypervisors = new ArrayList<>();
         Member member = startPool(directory, hypervisors);
         System.err.println(directory.getFileName() + ": the pool is up");
@@ -76,11 +76,11 @@ final class ChangeCost {
                 .orThrow();
         System.err.println(directory.getFileName() + ": imported");
         while (hypervisors.stream().mapToInt(one -> one.vms.size()).sum() < vms) {
-            Thread.sleep(100);
+            CpuMeter.idle(100);
         }
         for (String seen = ""; !seen.equals(member.journal().cursor()); ) {
             seen = member.journal().cursor();
-            Thread.sleep(3_000);
+            CpuMeter.idle(3_000);
         }
         System.err.println(directory.getFileName() + ": all VMs run");
         System.out.println("ready");
@@ -95,12 +95,12 @@ final class ChangeCost {
         }
     }
 
-    private static Void stopAndStart(PoolOperations operations, UUID vm) throws InterruptedException {
+    private static Void stopAndStart(PoolOperations operations, UUID vm) {
         for (int change = 0; change < CHANGES; change += 2) {
             operations.stop(vm).done().join().orThrow();
             operations.start(vm).done().join().orThrow();
         }
-        Thread.sleep(500); // The recorder and the journal follow a moment later.
+        CpuMeter.idle(500); // The recorder and the journal follow a moment later.
         return null;
     }
 

@@ -4,6 +4,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Adds up the CPU time of this JVM's Java threads. That leaves out the compilers and the collector. */
 final class CpuMeter {
@@ -33,6 +35,14 @@ final class CpuMeter {
                 .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
                 .sum();
         return new Cost(cpuNanos / 1e6, wallNanos / 1e6, outcome);
+    }
+
+    /** Lets the pool's threads work for a time that is part of the measurement. */
+    static void idle(long millis) {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (endNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(endNanos - System.nanoTime());
+        }
     }
 
     private static Map<Long, Long> nanosByThread() {

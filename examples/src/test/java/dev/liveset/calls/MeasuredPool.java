@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -155,7 +154,7 @@ final class MeasuredPool {
     void settle() {
         for (String seen = ""; !seen.equals(member().journal().cursor()); ) {
             seen = member().journal().cursor();
-            pause(3_000);
+            CpuMeter.idle(3_000);
         }
     }
 
@@ -165,14 +164,7 @@ final class MeasuredPool {
             if (System.nanoTime() - begunNanos > TimeUnit.MINUTES.toNanos(10)) {
                 throw new IllegalStateException("The pool is stuck.");
             }
-            pause(100);
-        }
-    }
-
-    static void pause(long millis) {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        while (endNanos - System.nanoTime() > 0) {
-            LockSupport.parkNanos(endNanos - System.nanoTime());
+            CpuMeter.idle(100);
         }
     }
 }

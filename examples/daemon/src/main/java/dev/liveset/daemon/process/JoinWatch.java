@@ -2,18 +2,14 @@ package dev.liveset.daemon.process;
 
 import dev.liveset.LivesetException;
 import dev.liveset.LivesetException.Code;
-import dev.liveset.codec.StatefileFormat;
 import dev.liveset.daemon.commands.ControlHandler;
 import dev.liveset.daemon.config.HostNames;
 import dev.liveset.daemon.config.PoolFile;
-import dev.liveset.daemon.config.StatefileDisk;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
 import dev.liveset.runtime.threads.DaemonThreads;
-import dev.liveset.statefile.StatefileVdi;
 import dev.liveset.words.ShellWords;
-import java.io.IOException;
 import java.net.BindException;
 import java.util.EnumSet;
 import java.util.Set;
@@ -101,9 +97,6 @@ final class JoinWatch {
     /** Reports a failed start, and returns whether the process tries again. */
     synchronized boolean retries(Member member, LivesetException cause) {
         PoolFile file = options.file().with(member.config());
-        if (!options.retry() && !hasJoined) {
-            requireFittingStatefile(member, file);
-        }
         String sentence = withAdvice(member, file, cause);
         boolean isNews = !sentence.equals(failure);
         failure = sentence;
@@ -122,15 +115,6 @@ final class JoinWatch {
             hasGivenUp = true;
         }
         return !hasGivenUp;
-    }
-
-    /** Ends the process as for a wrong setting if the statefile does not fit the pool. */
-    private static void requireFittingStatefile(Member member, PoolFile file) {
-        try (StatefileVdi disk = StatefileDisk.open(file.statefile())) {
-            StatefileFormat.inspect(disk, file.pool(), member.keys());
-        } catch (IOException e) {
-            // The start has failed for the same reason, and reports it.
-        }
     }
 
     static String removed(String host) {
