@@ -54,11 +54,13 @@ finds_locked() {
     on_share "test -e $2" && remote "$1" "flock -n -s -E 75 /srv/nfs/$2 true; test \$? = 75" </dev/null
 }
 
-# Whether the guest's host has published its NFS client name, and has locked that file.
+# Whether the guest's host has published its NFS client name, and has locked that file. Sets $witness to the file.
 has_witness() {
-    local file
-    file=$(on_share "grep -ls ' $home\$' liveset/domains/.clients/*") && finds_locked "$other" "$file"
+    witness=$(on_share "grep -ls ' $home\$' liveset/domains/.clients/*") && finds_locked "$other" "$witness"
 }
+
+# A server drops all locks and delegations of a client at once.
+is_released() { remote "$other" "flock -n -s /srv/nfs/$witness true" </dev/null; }
 
 await_witness() {
     await "$home has published its NFS client name" 5 has_witness
@@ -82,7 +84,8 @@ expect_cached_guest() {
     (($(counter cached clashes) == 0)) || fail "two instances of cached wrote to its disk"
 }
 
-# The host stays off until both guests write again, because its next mount would free their images too.
+# The host stays off until both guests write again, because its next mount would free their images too. An emulated host
+# needs longer than the lease to start two guests, so the step times the release of the dead host's locks.
 step_lease_cut() {
     local cached_boots cut_millis
     watch_guest db1
@@ -92,12 +95,13 @@ step_lease_cut() {
     uses_ganesha || on nas "grep -h 'type: deleg' /proc/fs/nfsd/clients/*/states || echo no delegations"
     cut_millis=$(now_millis)
     power_off "$home"
+    await "the server has released $home" 1 is_released
+    say "MEASURED: the locks are free $(($(now_millis) - cut_millis)) ms after a power cut"
+    # The hosts write to the statefile all the time, so the lease begins with the cut.
+    (($(now_millis) - cut_millis < LEASE * 1000 / 2)) || fail "the locks were kept for half of the lease"
     await_guest_restart
-    say "MEASURED: db1 writes again $(($(now_millis) - cut_millis)) ms after a power cut"
     await "cached runs again" .5 has_passed cached boots "$cached_boots"
     say "MEASURED: both guests write again $(($(now_millis) - cut_millis)) ms after a power cut"
-    # The hosts write to the statefile all the time, so the lease begins with the cut.
-    (($(now_millis) - cut_millis < (LEASE - 5) * 1000)) || fail "a guest has waited for the lease"
     on "$other" "! journalctl -q -b -u liveset | grep 'could not be released'"
     power_on "$home"
     await_rejoin
