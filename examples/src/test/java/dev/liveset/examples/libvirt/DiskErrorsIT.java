@@ -57,6 +57,23 @@ class DiskErrorsIT extends OperatorStory {
     }
 
     @Test
+    void shouldRestartGuestsThatFloodLibvirtWithErrors() throws Exception {
+        Path sector = Files.write(directory.resolve("flood"), WitnessGuest.floodingBootSector());
+        List<String> all = List.of("loud", "louder");
+        for (String vm : all) {
+            define("h1", vm, "");
+            pair.type("h1", "qemu-io -c 'write -s %s 0 512' %s".formatted(sector, disk(vm)));
+            protectAndStart(vm, "h1");
+        }
+
+        pair.replaceMount("h1");
+
+        for (String vm : all) {
+            assertRestartsOnce(vm);
+        }
+    }
+
+    @Test
     void shouldWaitOutAnOutageOnAllHosts() throws Exception {
         List<String> all = List.of("first", "second", "patient");
         onNbd("first", "h1", WitnessGuest.bootSector(), xml -> xml);
@@ -135,6 +152,10 @@ class DiskErrorsIT extends OperatorStory {
 
     private void onFile(String vm, String host) throws Exception {
         define(host, vm, "");
+        protectAndStart(vm, host);
+    }
+
+    private void protectAndStart(String vm, String host) throws Exception {
         pair.type(host, "liveset vm protect " + vm);
         guests.add(vm);
         start(vm, host);

@@ -111,6 +111,13 @@ final class WitnessGuest {
                 .array();
     }
 
+    /** Like {@link #retryingBootSector}, without a pause between the attempts. */
+    static byte[] floodingBootSector() {
+        return ByteBuffer.wrap(retryingBootSector())
+                .put(0xa6, assemble("90 nop"))
+                .array();
+    }
+
     private static byte[] assemble(String listing) {
         StringBuilder code = new StringBuilder();
         listing.lines().forEach(line -> code.append(line, 0, line.indexOf(' ')));
