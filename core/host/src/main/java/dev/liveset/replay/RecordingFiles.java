@@ -52,7 +52,7 @@ public final class RecordingFiles implements AutoCloseable {
     private final long start;
     private final Blocks blocks = new Blocks();
     private FileChannel file;
-    /** Begins anew with each file, which must replay when the earlier ones are gone. */
+    /** Starts over with each file, which must replay when the earlier ones are gone. */
     private TableChanges tables;
 
     private long bytes;

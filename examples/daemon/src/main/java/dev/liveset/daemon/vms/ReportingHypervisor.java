@@ -19,7 +19,7 @@ public final class ReportingHypervisor extends ForwardingHypervisor {
     private final Map<VmId, String> names = new ConcurrentHashMap<>();
     private volatile Supplier<Optional<Set<VmId>>> poolVms = Optional::empty;
 
-    /** @param output is told the VM's name, and what has happened to it */
+    /** @param output receives the VM's name, and what has happened to it */
     public ReportingHypervisor(Hypervisor delegate, BiConsumer<String, String> output) {
         super(delegate);
         this.output = output;

@@ -10,7 +10,7 @@ public final class ReportingWatchdog implements Watchdog {
     private final boolean reused;
 
     /**
-     * @param output is told the reason, and must not block
+     * @param output receives the reason, and must not block
      * @param reused whether it stays for the next attempt to start, and ends with this process
      */
     public ReportingWatchdog(Watchdog delegate, Consumer<String> output, boolean reused) {

@@ -47,7 +47,7 @@ public final class Templates {
         return recorded.containsKey(KEY + file);
     }
 
-    /** Returns the recorded stamps without the digests, which a new run takes anew. */
+    /** Returns the recorded stamps without the digests, which each run calculates again. */
     public static Map<String, String> without(Map<String, String> recorded) {
         Map<String, String> rest = new TreeMap<>(recorded);
         rest.keySet().removeIf(key -> key.startsWith(KEY));
@@ -94,7 +94,7 @@ public final class Templates {
     }
 
     /**
-     * Whether the image on top of the template was emptied after the last run, by a commit or to begin anew. An empty
+     * Whether the image on top of the template was emptied after the last run, by a commit or to start over. An empty
      * overlay is valid on any content.
      */
     boolean hasEmptiedOverlay(Path file, KnownImages known) throws IOException {
