@@ -74,7 +74,7 @@ public final class Promise {
     }
 
     /** Returns the number of {@link #upTo} in the same way. */
-    int toleratedUpTo(int enough) {
+    public int toleratedUpTo(int enough) {
         FailoverPlan plan = PlanMaking.plan(pool, new BitSet(), limits);
         if (plan.isKept()) {
             Survivors settled = settled(plan);

@@ -88,7 +88,12 @@ public final class Spreading {
      * of sequences, and it has too many hosts for that search to end before its limit.
      */
     public static boolean isGuaranteeCostly(PlannerPool pool) {
-        return hasManyOrders(pool.hostCount()) && LossModel.of(new Survivors(pool.arrays())) == null;
+        return hasManyOrders(pool.hostCount()) && isConstrained(pool);
+    }
+
+    /** Whether more than memory limits where the VMs can restart. */
+    public static boolean isConstrained(PlannerPool pool) {
+        return LossModel.of(new Survivors(pool.arrays())) == null;
     }
 
     /** Whether this many hosts can fail in more sequences than a search tries. */

@@ -33,7 +33,8 @@ public record AdmissionRule(Targets targets, long hosts) {
             return Optional.empty();
         }
         PlannerPool without = atWork(before);
-        if (missed.kind() == Breach.Kind.HOST_FAILURES && missed.tolerated() < reachable.tolerated(without, planner)) {
+        if (missed.kind() == Breach.Kind.HOST_FAILURES
+                && missed.tolerated() < reachable.toleratedOfTarget(without, planner)) {
             return Optional.of(missed);
         }
         List<List<Integer>> losses = missed.kind() == Breach.Kind.HOST_FAILURES
@@ -43,6 +44,10 @@ public record AdmissionRule(Targets targets, long hosts) {
                 .map(loss -> breach(Breach.Kind.HOST_FAILURES, missed, loss))
                 .or(() -> worseLoss(racks(with, planner), without, with, planner)
                         .map(loss -> breach(Breach.Kind.RACK, missed, loss)));
+    }
+
+    boolean isSameAs(AdmissionRule other) {
+        return hosts == other.hosts && targets.isSameAs(other.targets);
     }
 
     private static Breach breach(Breach.Kind kind, Breach missed, CounterExample loss) {

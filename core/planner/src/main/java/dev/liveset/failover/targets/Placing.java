@@ -6,34 +6,91 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.VmPreference;
+import dev.liveset.failover.search.Spreading;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** A pool, with everything else that decides where its VMs start. */
-public record Placing(PlannerPool pool, List<VmPreference> preferences, int target) {
+/**
+ * A pool, with everything else that decides where its VMs start.
+ *
+ * @param rule says which places are harmful; null to accept the planner's choice
+ */
+public record Placing(PlannerPool pool, List<VmPreference> preferences, int target, AdmissionRule rule) {
+    public Placing(PlannerPool pool, List<VmPreference> preferences, int target) {
+        this(pool, preferences, target, null);
+    }
+
     /** Places the waiting VMs in a variant of the pool that has the same VMs. */
     public FailoverPlan answerIn(PlannerPool variant, FailoverPlanner planner) {
         return planner.place(variant, preferences, target);
     }
 
     /**
-     * Like {@link #answerIn}, but an unprotected VM that starts alone goes elsewhere if only that keeps the target. The
-     * planner reserves failover room for each VM that it places, and so may see no host that keeps it.
+     * Like {@link #answerIn}, but a VM goes elsewhere if only that keeps the targets.
      *
-     * @param unprotected the waiting VMs that need no such room
+     * @param unprotected the waiting VMs that need no failover room
      */
     FailoverPlan startsIn(PlannerPool variant, BitSet unprotected, FailoverPlanner planner) {
         FailoverPlan plan = answerIn(variant, planner);
-        int[] placed = IntStream.range(0, variant.vmCount())
+        int[] placed = placedBy(plan, variant);
+        boolean mayTryOthers = rule != null
+                && OtherHosts.areWorthTrying(placed)
+                && IntStream.of(placed).noneMatch(vm -> hasLostItsHost(vm, variant));
+        if (mayTryOthers && Spreading.isConstrained(variant.after(plan))) {
+            return harmless(variant, plan, unprotected, planner);
+        }
+        boolean isLoneAndUnprotected = target > 0 && placed.length == 1 && unprotected.get(placed[0]);
+        return isLoneAndUnprotected ? withoutFailoverRoom(variant, plan, placed[0], planner) : plan;
+    }
+
+    static int[] placedBy(FailoverPlan plan, PlannerPool pool) {
+        return IntStream.range(0, pool.vmCount())
                 .filter(vm -> plan.hostOf(vm) >= 0)
                 .toArray();
-        if (target == 0 || placed.length != 1 || !unprotected.get(placed[0])) {
+    }
+
+    /** Such a restart waits for no further proofs. */
+    private boolean hasLostItsHost(int vm, PlannerPool variant) {
+        int lastHost = preferences.get(vm).lastHost();
+        return lastHost >= 0 && !variant.host(lastHost).alive();
+    }
+
+    /** Returns the plan, or a like one if that does no harm and the plan does. */
+    private FailoverPlan harmless(PlannerPool variant, FailoverPlan plan, BitSet unprotected, FailoverPlanner planner) {
+        int[] placed = placedBy(plan, variant);
+        PlannerPool.Builder without = variant.toBuilder();
+        PlannerPool.Builder with = variant.toBuilder();
+        for (int vm : placed) {
+            PlannerVm exempt = variant.vm(vm).with(Protection.UNPROTECTED);
+            without.set(vm, exempt);
+            with.set(vm, (unprotected.get(vm) ? exempt : variant.vm(vm)).on(plan.hostOf(vm)));
+        }
+        PlannerPool before = without.build();
+        PlannerPool planned = with.build();
+        Predicate<PlannerPool> isHarmless =
+                after -> rule.harm(before, after, planner).isEmpty();
+        if (isHarmless.test(planned)) {
             return plan;
         }
-        int vm = placed[0];
+        return OtherHosts.find(planned, placed, isHarmless)
+                .map(better -> answerIn(pinnedAsIn(better, variant, placed), planner))
+                .orElse(plan);
+    }
+
+    private static PlannerPool pinnedAsIn(PlannerPool placed, PlannerPool variant, int[] vms) {
+        PlannerPool.Builder pinned = variant.toBuilder();
+        for (int vm : vms) {
+            pinned.set(vm, variant.vm(vm).allowedOn(1L << placed.vm(vm).host()));
+        }
+        return pinned.build();
+    }
+
+    /** The planner reserves failover room for each VM that it places, and so may see no host that keeps the target. */
+    private FailoverPlan withoutFailoverRoom(PlannerPool variant, FailoverPlan plan, int vm, FailoverPlanner planner) {
         PlannerPool after = withUnprotected(variant, vm, plan.hostOf(vm));
         if (planner.toleratedHostFailures(after) >= target) {
             return plan;
@@ -87,16 +144,17 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         vms.forEach(vm -> larger.add(vm.with(Protection.UNPROTECTED)));
         List<VmPreference> all = new ArrayList<>(preferences);
         all.addAll(theirPreferences);
-        return new Placing(larger.withUsedResources().build(), all, target);
+        return new Placing(larger.withUsedResources().build(), all, target, rule);
     }
 
     /** Returns a copy for a variant of the pool that has the same VMs. */
     public Placing in(PlannerPool variant) {
-        return new Placing(variant, preferences, target);
+        return new Placing(variant, preferences, target, rule);
     }
 
     public boolean isSameAs(Placing other) {
-        return target == other.target && pool.equals(other.pool) && preferences.equals(other.preferences);
+        boolean hasSameRule = rule == null ? other.rule == null : other.rule != null && rule.isSameAs(other.rule);
+        return target == other.target && hasSameRule && pool.equals(other.pool) && preferences.equals(other.preferences);
     }
 
     /** Returns one of the destinations to which the VM can move at no cost to the targets, or a negative number. */

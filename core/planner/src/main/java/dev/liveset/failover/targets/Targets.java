@@ -1,16 +1,19 @@
 package dev.liveset.failover.targets;
 
 import dev.liveset.failover.CounterExample;
+import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.FailoverPromise;
 import dev.liveset.failover.LeftOver;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
+import dev.liveset.failover.search.Spreading;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -25,10 +28,32 @@ import java.util.stream.Stream;
 public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOnce) {
     /** Returns how many host failures the pool tolerates, or {@link FailoverPromise#DOES_NOT_FIT}. */
     public int tolerated(PlannerPool pool, FailoverPlanner planner) {
-        int planned = Math.min(mostAtOnce, planner.toleratedHostFailures(pool));
+        return limited(planner.toleratedHostFailures(pool), pool, planner);
+    }
+
+    /** Like {@link #tolerated}, but counts no further than the target. In some pools, the rest takes a second to prove. */
+    int toleratedOfTarget(PlannerPool pool, FailoverPlanner planner) {
+        return limited(planner.toleratedHostFailures(pool, hostFailures), pool, planner);
+    }
+
+    private int limited(int packed, PlannerPool pool, FailoverPlanner planner) {
+        int planned = Math.min(mostAtOnce, withWaitingVmsPlaced(packed, pool, planner));
         return weakest(pool)
                 .map(loss -> Math.min(planned, loss.lostHosts().size() - 1))
                 .orElse(planned);
+    }
+
+    /** A VM that waits for its turn will start where it keeps the target, even if the planner packs it elsewhere. */
+    private int withWaitingVmsPlaced(int packed, PlannerPool pool, FailoverPlanner planner) {
+        if (packed >= hostFailures || packed == FailoverPromise.DOES_NOT_FIT || !Spreading.isConstrained(pool)) {
+            return packed;
+        }
+        FailoverPlan plan = planner.plan(pool, new BitSet());
+        int[] waiting = Placing.placedBy(plan, pool);
+        Predicate<PlannerPool> keepsTarget = other -> planner.toleratedHostFailures(other, hostFailures) == hostFailures;
+        boolean isKeptElsewhere = OtherHosts.areWorthTrying(waiting)
+                && OtherHosts.find(pool.after(plan), waiting, keepsTarget).isPresent();
+        return isKeptElsewhere ? hostFailures : packed;
     }
 
     /** Returns the smallest loss that leaves an unfit VM without a host. */
@@ -44,8 +69,8 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
 
     /** Returns the target that a change breaks. One that the pool misses anyway does not count. */
     public Optional<Breach> brokenBy(Supplier<PlannerPool> before, PlannerPool after, FailoverPlanner planner) {
-        int left = tolerated(after, planner);
-        if (left < hostFailures && tolerated(before.get(), planner) >= hostFailures) {
+        int left = toleratedOfTarget(after, planner);
+        if (left < hostFailures && toleratedOfTarget(before.get(), planner) >= hostFailures) {
             return Optional.of(
                     new Breach(Breach.Kind.HOST_FAILURES, left, hostFailures, after, example(after, planner)));
         }
@@ -56,7 +81,7 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
 
     /** Returns a target that the pool misses, whatever it was like before. */
     public Optional<Breach> missedBy(PlannerPool pool, FailoverPlanner planner) {
-        int left = tolerated(pool, planner);
+        int left = toleratedOfTarget(pool, planner);
         if (left < hostFailures) {
             return Optional.of(new Breach(Breach.Kind.HOST_FAILURES, left, hostFailures, pool, example(pool, planner)));
         }
@@ -79,8 +104,8 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
 
     /** Whether a move that nobody has ordered takes the pool no further from the targets, and costs it no rack. */
     public boolean areNoHarder(PlannerPool before, PlannerPool after, FailoverPlanner planner) {
-        int left = tolerated(after, planner);
-        return (left >= hostFailures || left >= tolerated(before, planner))
+        int left = toleratedOfTarget(after, planner);
+        return (left >= hostFailures || left >= toleratedOfTarget(before, planner))
                 && (planner.rackTolerance(after).survives()
                         || !planner.rackTolerance(before).survives());
     }

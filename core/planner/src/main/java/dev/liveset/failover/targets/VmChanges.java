@@ -8,6 +8,7 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
 import dev.liveset.failover.search.Room;
+import dev.liveset.failover.search.Spreading;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ public record VmChanges(
 
     /**
      * Returns the verdicts by the index of the VM, up to the first refusal. It tries all changes at once, and bisects if
-     * that fails.
+     * that fails. Where {@link OtherHosts} may help, a change is refused only when those before it have been placed.
      */
     public Map<Integer, Verdict> check(FailoverPlanner planner) {
         PlannerPool[] known = new PlannerPool[1];
@@ -85,8 +86,9 @@ public record VmChanges(
                 accepted = verdict;
             }
         }
+        boolean judgesAgain = good > 0 && refused != null && Spreading.isConstrained(after(good, planner));
         Map<Integer, Verdict> verdicts = new TreeMap<>();
-        for (int at = 0; at < Math.min(bad, proposed.size()); at++) {
+        for (int at = 0; at < (judgesAgain ? good : Math.min(bad, proposed.size())); at++) {
             verdicts.putIfAbsent(proposed.get(at).index, at < good ? accepted : refused);
         }
         return verdicts;
