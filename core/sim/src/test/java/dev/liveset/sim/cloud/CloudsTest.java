@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class CloudsTest {
     static LongStream seeds() {
-        String[] range = System.getProperty("liveset.clouds", "5-5").split("-", -1);
+        String[] range = System.getProperty("liveset.clouds", "111-111").split("-", -1);
         return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]));
     }
 

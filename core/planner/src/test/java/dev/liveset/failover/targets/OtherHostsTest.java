@@ -1,0 +1,60 @@
+package dev.liveset.failover.targets;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.liveset.failover.FailoverPlanner;
+import dev.liveset.failover.PlannerHost;
+import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
+import dev.liveset.failover.SearchingPlanner;
+import dev.liveset.failover.VmPreference;
+import java.util.BitSet;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+
+/** A VM waits for a host. By memory alone it would start on host 1, whose CPUs the running VM needs after a failure. */
+class OtherHostsTest {
+    private static final int WAITING = 1;
+    private static final Targets ONE_FAILURE = new Targets(1, false, new BitSet(), 64);
+
+    private final FailoverPlanner planner = new SearchingPlanner();
+
+    private static PlannerPool pool(int cpusOfLastHost) {
+        PlannerPool.Builder pool = PlannerPool.builder().resource("cpus");
+        pool.add(PlannerHost.of("full", 8).with("cpus", 4));
+        pool.add(PlannerHost.of("spare", 8).with("cpus", 4));
+        pool.add(PlannerHost.of("small", 8).with("cpus", cpusOfLastHost));
+        pool.add(PlannerVm.named("running", 1).with("cpus", 4).on(0));
+        pool.add(PlannerVm.named("waiting", 1).with("cpus", 2));
+        return pool.build();
+    }
+
+    private int hostIn(PlannerPool pool, int lastHost) {
+        AdmissionRule rule = new AdmissionRule(ONE_FAILURE, 0b111);
+        return new Placing(pool, Collections.nCopies(2, new VmPreference(0, 0, lastHost)), 1, rule)
+                .startsIn(pool, new BitSet(), planner)
+                .hostOf(WAITING);
+    }
+
+    @Test
+    void shouldStartWhereTheTargetHolds() {
+        assertEquals(1, planner.plan(pool(2), new BitSet()).hostOf(WAITING));
+        assertEquals(2, hostIn(pool(2), PlannerVm.NO_HOST));
+    }
+
+    @Test
+    void shouldLeaveTheLastHostForTheTarget() {
+        assertEquals(2, hostIn(pool(2), 1));
+    }
+
+    @Test
+    void shouldStillPlaceAVmThatIsHarmfulEverywhere() {
+        assertEquals(1, hostIn(pool(1), PlannerVm.NO_HOST));
+    }
+
+    @Test
+    void shouldCountAWaitingVmWhereItWillStart() {
+        assertEquals(1, ONE_FAILURE.tolerated(pool(2), planner));
+        assertEquals(0, ONE_FAILURE.tolerated(pool(1), planner));
+    }
+}
