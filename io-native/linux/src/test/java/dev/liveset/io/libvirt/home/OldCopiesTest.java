@@ -184,6 +184,22 @@ class OldCopiesTest extends TextHosts {
     }
 
     @Test
+    void shouldAcceptACopyFromTheRunOnceItsImagesWereCopiedAgainAfterTheStop() throws Exception {
+        run();
+        copyShare(COPY_ATTRIBUTES);
+        guestWrites();
+        stop();
+        swapMounts();
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+
+        Files.copy(directory.resolve("other/db"), images.resolve("db"), REPLACE_EXISTING, COPY_ATTRIBUTES);
+        assertEquals(SOUND, beta.disks());
+        beta.start(disk("vda", "images/db"));
+        beta.keeper.counter().countIfWritten();
+        assertEquals(SOUND, alpha.disks());
+    }
+
+    @Test
     void shouldRefuseAnOldCopyWithoutHiddenFiles() throws Exception {
         run();
         copyShare(COPY_ATTRIBUTES);
