@@ -100,8 +100,8 @@ class DiskErrorsIT extends OperatorStory {
     void shouldRestartNothingForAPassingErrorOrAFullDisk() throws Exception {
         pair.type(
                 "h1",
-                "mkdir -p nbd/full nbd/reported && for vm in nbd/full nbd/reported; do"
-                        + " mount -t tmpfs -o size=30m none $vm; done");
+                "for vm in nbd/full nbd/reported nbd/resumed; do"
+                        + " mkdir -p $vm && mount -t tmpfs -o size=30m none $vm; done");
         onNbd("hiccup", "h1", WitnessGuest.retryingBootSector(), xml -> xml);
         onNbd("full", "h2", WitnessGuest.bootSector(), xml -> xml);
         onNbd(
@@ -109,22 +109,27 @@ class DiskErrorsIT extends OperatorStory {
                 "h2",
                 WitnessGuest.bootSector(),
                 xml -> xml.replace("cache=", "error_policy='report' cache="));
+        onNbd("resumed", "h1", WitnessGuest.bootSector(), DiskErrorsIT::withScsiDisk);
         failFirstRead("dozing", "h1");
         String runs = runs();
 
-        pair.attempt("h1", "for vm in full reported; do head -c 30M /dev/zero >nbd/$vm/filler; done");
+        pair.attempt("h1", "for vm in full reported resumed; do head -c 30M /dev/zero >nbd/$vm/filler; done");
         endServer("hiccup");
         awaitFailedRequest("h1", "hiccup");
         serve("hiccup");
         assertCountsOn("hiccup");
         pair.idle("h1", "hiccup", log("hiccup"));
+        awaitFailedRequest("h1", "resumed");
+        pair.type("h1", "rm nbd/resumed/filler");
+        assertCountsOn("resumed");
+        pair.idle("h1", "resumed", log("resumed"));
         await("an alert", () -> order("status").contains("reported is not working: its storage is full"));
         pair.endDaemon("h1", "KILL"); // The next one finds the old error among QEMU's counters.
         pair.startDaemon("h1");
         pair.awaitWhole();
 
         assertFalse(within(RESTART, () -> !runs.equals(runs())), "a guest has lost its power");
-        assertFalse(order("status").matches("(?s).*(hiccup|dozing) is not working.*"));
+        assertFalse(order("status").matches("(?s).*(hiccup|dozing|resumed) is not working.*"));
         assertHas(order("status"), "full is not working: its storage is full");
         pair.type("h1", "rm nbd/full/filler");
         assertCountsOn("full");
@@ -148,6 +153,12 @@ class DiskErrorsIT extends OperatorStory {
 
         assertRestartsOnce("unheard");
         assertRestartsOnce("unsent");
+    }
+
+    /** Unlike other disks, it also counts the failures for which QEMU pauses the guest. */
+    private static String withScsiDisk(String xml) {
+        return xml.replace("bus='virtio'", "bus='scsi'")
+                .replace("</devices>", "<controller type='scsi' model='virtio-scsi'/></devices>");
     }
 
     private void onFile(String vm, String host) throws Exception {

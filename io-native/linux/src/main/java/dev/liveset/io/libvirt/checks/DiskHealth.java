@@ -73,6 +73,11 @@ final class DiskHealth {
         }
     }
 
+    /** For failures that the guest has not seen, and so will not repeat. Call it before {@link #onCounters}. */
+    void ignoreNewFailures(DiskCounters now) {
+        failed = now.failed();
+    }
+
     private void forgetFormerProcess() {
         done = Requests.NONE;
         failed = Requests.NONE;

@@ -52,6 +52,7 @@ public final class GuestErrors {
         final Map<String, DiskHealth> disks = new HashMap<>();
 
         boolean mayHaveMissedErrors;
+        boolean wasPausedByError;
         boolean isBeingAsked;
         long dueNanos;
 
@@ -69,6 +70,7 @@ public final class GuestErrors {
 
         boolean isSuspect() {
             return mayHaveMissedErrors
+                    || wasPausedByError
                     || !heard.isEmpty()
                     || disks.values().stream().anyMatch(DiskHealth::isFailing);
         }
@@ -105,6 +107,11 @@ public final class GuestErrors {
         if (isFirst) {
             askDue(); // Only counters from before the guest's next request can show that request.
         }
+    }
+
+    /** Notes that QEMU holds a failed request back from the guest. A SCSI disk counts that failure all the same. */
+    public synchronized void onPausedByError(VmId vm) {
+        guest(vm).wasPausedByError = true;
     }
 
     /**
@@ -183,7 +190,7 @@ public final class GuestErrors {
                 Map<String, DiskCounters> counters = source.counters(vm);
                 Optional<Map<String, Requests>> stored = settled.read(vm);
                 Map<String, Requests> before = stored.orElseGet(() -> pastFailures(counters, heard));
-                Map<String, Requests> after = judge(guest, counters, heard, before, askedSession);
+                Map<String, Requests> after = judge(vm, guest, counters, heard, before, askedSession);
                 pauseNanos = INTERVAL_NANOS;
                 if (!stored.equals(Optional.of(after))) {
                     settled.write(vm, after);
@@ -217,6 +224,7 @@ public final class GuestErrors {
 
     /** Returns the settled errors of the disks that have any. */
     private synchronized Map<String, Requests> judge(
+            VmId vm,
             Guest guest,
             Map<String, DiskCounters> counters,
             Map<String, Heard> heard,
@@ -234,11 +242,15 @@ public final class GuestErrors {
                     alias, any -> new DiskHealth(stored.getOrDefault(alias, Requests.NONE)));
             // A block job puts a node of its own on top, which only the event names.
             Heard ofDisk = heard.getOrDefault(now.node(), disk.showsNewFailures(now) ? last : null);
+            if (guest.wasPausedByError && ofDisk == null) {
+                disk.ignoreNewFailures(now);
+            }
             disk.onCounters(now, ofDisk, clock.getAsLong());
             if (!disk.settled().equals(Requests.NONE)) {
                 settledNow.put(alias, disk.settled());
             }
         });
+        guest.wasPausedByError &= !running.contains(vm);
         return settledNow;
     }
 

@@ -320,6 +320,23 @@ class GuestErrorsTest implements GuestErrors.Qemu {
     }
 
     @Test
+    void shouldSpareAnIdleGuestWhoseFailedWriteQemuHasRepeatedAfterAPause() {
+        failUnheard(WRITE);
+        isPaused = true;
+        errors.onPausedByError(VM);
+        pass(5);
+        isPaused = false;
+        serve(WRITE);
+        pass(5);
+
+        startAgent();
+        assertEquals(DiskError.NONE, pass(10));
+
+        fail(WRITE);
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
+    @Test
     void shouldAskAgainAfterARefusal() {
         refuses = true;
         fail(WRITE);
