@@ -111,6 +111,7 @@ class DiskErrorsIT extends OperatorStory {
                 xml -> xml.replace("cache=", "error_policy='report' cache="));
         onNbd("resumed", "h1", WitnessGuest.bootSector(), DiskErrorsIT::withScsiDisk);
         failFirstRead("dozing", "h1");
+        writeToReadOnlyDisk("sealed", "h2");
         String runs = runs();
 
         pair.attempt("h1", "for vm in full reported resumed; do head -c 30M /dev/zero >nbd/$vm/filler; done");
@@ -129,7 +130,7 @@ class DiskErrorsIT extends OperatorStory {
         pair.awaitWhole();
 
         assertFalse(within(RESTART, () -> !runs.equals(runs())), "a guest has lost its power");
-        assertFalse(order("status").matches("(?s).*(hiccup|dozing|resumed) is not working.*"));
+        assertFalse(order("status").matches("(?s).*(hiccup|dozing|resumed|sealed) is not working.*"));
         assertHas(order("status"), "full is not working: its storage is full");
         pair.type("h1", "rm nbd/full/filler");
         assertCountsOn("full");
@@ -200,6 +201,16 @@ class DiskErrorsIT extends OperatorStory {
                 "qemu-nbd --fork --persistent --shared=16 --socket=%s -f raw blkdebug:%2$s.rules:%2$s.raw"
                         .formatted(socket(vm), vm));
         startOnNbd(vm, host, xml -> xml);
+        awaitFailedRequest(host, vm);
+    }
+
+    /** A boot loader does that when it notes its choice. */
+    private void writeToReadOnlyDisk(String vm, String host) throws Exception {
+        guests.add(vm);
+        pair.type("h1", "mkdir -p nbd/" + vm);
+        pair.createDisk("../nbd/" + vm + "/disk");
+        serve(vm);
+        startOnNbd(vm, host, xml -> xml.replace("</disk>", "<readonly/></disk>"));
         awaitFailedRequest(host, vm);
     }
 

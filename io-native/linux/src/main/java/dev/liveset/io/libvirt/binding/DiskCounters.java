@@ -37,6 +37,10 @@ public record DiskCounters(String device, String node, Requests done, Requests f
         }
     }
 
+    public DiskCounters withoutFailedWrites() {
+        return new DiskCounters(device, node, done, new Requests(failed.reads, 0, failed.flushes), lastRequestNanos);
+    }
+
     /** Returns the counters of a running domain by the aliases of its disks; none unless QEMU runs it. */
     public static Map<String, DiskCounters> of(long connection, VmId vm) throws LibvirtException {
         if (!Domains.isQemu(connection)) {
