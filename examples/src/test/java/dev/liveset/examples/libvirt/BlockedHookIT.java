@@ -30,6 +30,7 @@ class BlockedHookIT extends OperatorStory {
 
         pair.type("h1", FORBID + " && " + RESTART_LIBVIRTD);
 
+        await("the hook is removed", () -> !hasHook()); // The journal may have the warning of another story.
         await("the journal says why", () -> order("--all why").contains("libvirt cannot run " + HOOK));
         pair.type("h1", "virsh start plain && virsh destroy plain");
         assertHas(doctor("h1", "hook"), "--install-hook");
