@@ -140,6 +140,7 @@ class VmLifeIT extends OperatorStory {
         pair.type("h1", "virsh undefine moved");
         await("the pool has defined it again", () -> isDefined("h1", "moved"));
         pair.type("h1", "mv images/moved images/elsewhere");
+        awaitRuledOut("moved", hosts -> hosts.contains("h1"));
         await("status reports it", () -> order("status").contains(DELETED));
         await("its name is free", () -> !isDefined("h1", "moved"));
 
