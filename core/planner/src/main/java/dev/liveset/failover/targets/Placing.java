@@ -154,7 +154,10 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
 
     public boolean isSameAs(Placing other) {
         boolean hasSameRule = rule == null ? other.rule == null : other.rule != null && rule.isSameAs(other.rule);
-        return target == other.target && hasSameRule && pool.equals(other.pool) && preferences.equals(other.preferences);
+        return target == other.target
+                && hasSameRule
+                && pool.equals(other.pool)
+                && preferences.equals(other.preferences);
     }
 
     /** Returns one of the destinations to which the VM can move at no cost to the targets, or a negative number. */

@@ -50,7 +50,8 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
         }
         FailoverPlan plan = planner.plan(pool, new BitSet());
         int[] waiting = Placing.placedBy(plan, pool);
-        Predicate<PlannerPool> keepsTarget = other -> planner.toleratedHostFailures(other, hostFailures) == hostFailures;
+        Predicate<PlannerPool> keepsTarget =
+                other -> planner.toleratedHostFailures(other, hostFailures) == hostFailures;
         boolean isKeptElsewhere = OtherHosts.areWorthTrying(waiting)
                 && OtherHosts.find(pool.after(plan), waiting, keepsTarget).isPresent();
         return isKeptElsewhere ? hostFailures : packed;
