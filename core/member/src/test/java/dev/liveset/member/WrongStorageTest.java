@@ -111,6 +111,27 @@ class WrongStorageTest {
         assertRefused(recreated, "describe the pool differently");
     }
 
+    @Test
+    void shouldRefuseOtherTimingsWithoutAResumeRecord() throws IOException {
+        Path shared = Files.createDirectory(root.resolve("pair"));
+        List<TestMachine> pair =
+                List.of(new TestMachine(shared, "h1", new UUID(1, 1)), new TestMachine(shared, "h2", new UUID(1, 2)));
+        pool = TestMachine.format(shared, pair, TestMachine.TIMINGS, 10);
+        member = pair.get(0).builder().pool(pool).start();
+        try (Member other = pair.get(1).builder().pool(pool).join().join()) {
+            member.joined().join();
+            other.checkHandOver().join();
+            Member.Builder next = Member.builder()
+                    .statefile(shared.resolve("statefile").toString())
+                    .directory(Files.createDirectory(shared.resolve("empty")));
+
+            next.pool(pool).checkTakeover();
+            next.pool(with(pool.generation(), TimingPresets.balanced()));
+            LivesetException refusal = assertThrows(LivesetException.class, next::checkTakeover);
+            assertTrue(refusal.getMessage().contains("describe the pool differently"), refusal::getMessage);
+        }
+    }
+
     private PoolConfig with(Generation generation, Timings timings) {
         return new PoolConfig(pool.name(), generation, pool.hosts(), timings, pool.mode());
     }
