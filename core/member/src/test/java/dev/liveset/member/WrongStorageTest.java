@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Generation;
+import dev.liveset.HostConfig;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
@@ -112,7 +113,7 @@ class WrongStorageTest {
     }
 
     @Test
-    void shouldRefuseOtherTimingsWithoutAResumeRecord() throws IOException {
+    void shouldRefuseOtherTimingsAndHostsWithoutAResumeRecord() throws IOException {
         Path shared = Files.createDirectory(root.resolve("pair"));
         List<TestMachine> pair =
                 List.of(new TestMachine(shared, "h1", new UUID(1, 1)), new TestMachine(shared, "h2", new UUID(1, 2)));
@@ -126,10 +127,18 @@ class WrongStorageTest {
                     .directory(Files.createDirectory(shared.resolve("empty")));
 
             next.pool(pool).checkTakeover();
-            next.pool(with(pool.generation(), TimingPresets.balanced()));
-            LivesetException refusal = assertThrows(LivesetException.class, next::checkTakeover);
-            assertTrue(refusal.getMessage().contains("describe the pool differently"), refusal::getMessage);
+            assertOtherPool(next, with(pool.generation(), TimingPresets.balanced()));
+            assertOtherPool(next, withHosts(List.of(pool.host(0))));
         }
+    }
+
+    private static void assertOtherPool(Member.Builder next, PoolConfig other) {
+        LivesetException refusal = assertThrows(LivesetException.class, next.pool(other)::checkTakeover);
+        assertTrue(refusal.getMessage().contains("describe the pool differently"), refusal::getMessage);
+    }
+
+    private PoolConfig withHosts(List<HostConfig> hosts) {
+        return new PoolConfig(pool.name(), pool.generation(), hosts, pool.timings(), pool.mode());
     }
 
     private PoolConfig with(Generation generation, Timings timings) {
