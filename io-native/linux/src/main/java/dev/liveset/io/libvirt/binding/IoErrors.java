@@ -4,7 +4,6 @@ import com.sun.jna.Callback;
 import dev.liveset.VmId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,21 +36,12 @@ public final class IoErrors {
 
     private IoErrors() {}
 
-    /**
-     * Reports the errors that leave the guest running; any other shows in the domain's state. Call it before a listing.
-     *
-     * @return a number that changes whenever errors may have gone unheard
-     */
-    public static LongSupplier listen(LibvirtLinks libvirtd, Receiver receiver) {
-        ErrorFlood flood = new ErrorFlood();
-        Listener listener = (connection, domain, event, seconds, micros, details, opaque) -> {
-            flood.onEvent();
+    /** Reports the errors that leave the guest running; any other shows in the domain's state. Call it before a listing. */
+    public static void listen(LibvirtLinks libvirtd, Receiver receiver) {
+        libvirtd.listenForErrors((Listener) (connection, domain, event, seconds, micros, details, opaque) -> {
             Duration age = Duration.between(Instant.ofEpochSecond(seconds, micros * 1000L), Instant.now());
             report(Domains.id(domain), String.valueOf(details), age, receiver);
-        };
-        ErrorSubscription subscription = new ErrorSubscription(listener, flood);
-        libvirtd.listenForErrors(subscription);
-        return subscription::session;
+        });
     }
 
     static void report(VmId vm, String details, Duration age, Receiver receiver) {

@@ -40,6 +40,20 @@ final class DiskHealth {
         failed = settled;
     }
 
+    /**
+     * For a disk that nobody has watched. Its failures may be months old, or the guest may have given up on a dead disk,
+     * so they count until any request succeeds, also a {@linkplain #wantsRead read by QEMU}.
+     */
+    static DiskHealth atFirstSight(DiskCounters now, long nowNanos) {
+        DiskHealth disk = new DiskHealth(now.failed());
+        disk.done = now.done();
+        if (!now.failed().equals(Requests.NONE)) {
+            disk.missing.add(Proof.ANY_REQUEST);
+            disk.sinceNanos = nowNanos;
+        }
+        return disk;
+    }
+
     /** @param heard null if libvirt has reported nothing */
     void onCounters(DiskCounters now, Heard heard, long nowNanos) {
         if (!now.done().isAtLeast(done) || !now.failed().isAtLeast(failed)) {

@@ -189,8 +189,7 @@ public final class GuestErrors {
             try {
                 Map<String, DiskCounters> counters = source.counters(vm);
                 Optional<Map<String, Requests>> stored = settled.read(vm);
-                Map<String, Requests> before = stored.orElseGet(() -> pastFailures(counters, heard));
-                Map<String, Requests> after = judge(vm, guest, counters, heard, before, askedSession);
+                Map<String, Requests> after = judge(vm, guest, counters, heard, stored, askedSession);
                 pauseNanos = INTERVAL_NANOS;
                 if (!stored.equals(Optional.of(after))) {
                     settled.write(vm, after);
@@ -209,26 +208,16 @@ public final class GuestErrors {
     }
 
     /**
-     * Returns the failures of a guest that is watched for the first time, after an upgrade or its protection. They may
-     * be months old, and are no reason to restart a guest whose disk is idle now.
+     * Returns the settled errors of the disks that have any.
+     *
+     * @param stored empty for a guest that is watched for the first time, after an upgrade or its protection
      */
-    private static Map<String, Requests> pastFailures(Map<String, DiskCounters> counters, Map<String, Heard> heard) {
-        Map<String, Requests> past = new HashMap<>();
-        counters.forEach((alias, disk) -> {
-            if (!heard.containsKey(disk.node())) {
-                past.put(alias, disk.failed());
-            }
-        });
-        return past;
-    }
-
-    /** Returns the settled errors of the disks that have any. */
     private synchronized Map<String, Requests> judge(
             VmId vm,
             Guest guest,
             Map<String, DiskCounters> counters,
             Map<String, Heard> heard,
-            Map<String, Requests> stored,
+            Optional<Map<String, Requests>> stored,
             long askedSession) {
         heard.forEach(guest.heard::remove); // A later error stays for the next question.
         guest.mayHaveMissedErrors &= askedSession != session;
@@ -238,8 +227,12 @@ public final class GuestErrors {
                 .max((one, other) -> Long.signum(one.nanos() - other.nanos()))
                 .orElse(null);
         counters.forEach((alias, now) -> {
+            boolean hasUnknownPast = stored.isEmpty() && !heard.containsKey(now.node());
             DiskHealth disk = guest.disks.computeIfAbsent(
-                    alias, any -> new DiskHealth(stored.getOrDefault(alias, Requests.NONE)));
+                    alias,
+                    any -> hasUnknownPast
+                            ? DiskHealth.atFirstSight(now, clock.getAsLong())
+                            : new DiskHealth(stored.orElse(Map.of()).getOrDefault(alias, Requests.NONE)));
             // A block job puts a node of its own on top, which only the event names.
             Heard ofDisk = heard.getOrDefault(now.node(), disk.showsNewFailures(now) ? last : null);
             if (guest.wasPausedByError && ofDisk == null) {

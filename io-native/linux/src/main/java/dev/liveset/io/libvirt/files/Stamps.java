@@ -1,5 +1,6 @@
 package dev.liveset.io.libvirt.files;
 
+import java.util.Optional;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.runtime.files.SharedFile;
@@ -57,6 +58,9 @@ public final class Stamps {
     /** Each backing file with the image at the top of its chain. */
     private final Map<Path, Path> tops = new LinkedHashMap<>();
 
+    /** Each backing file with the image that is built directly on it. */
+    private final Map<Path, Path> overlays = new LinkedHashMap<>();
+
     /** A storage pool can be removed under a running VM, and must not lose its stamp by that. */
     private final Set<String> poolKeys = new HashSet<>();
 
@@ -70,10 +74,18 @@ public final class Stamps {
             if (disk.keepsWrites()) {
                 List<DiskImages.Image> chain = DiskImages.of(disk, paths::volume);
                 chain.forEach(this::add);
-                chain.stream()
-                        .skip(1)
-                        .flatMap(image -> image.path().stream())
-                        .forEach(file -> chain.get(0).path().ifPresent(top -> tops.put(file, top)));
+                addBackingFiles(chain);
+            }
+        }
+    }
+
+    private void addBackingFiles(List<DiskImages.Image> chain) {
+        for (int layer = 1; layer < chain.size(); layer++) {
+            Optional<Path> top = chain.get(0).path();
+            Optional<Path> file = chain.get(layer).path();
+            if (top.isPresent() && file.isPresent()) {
+                tops.put(file.get(), top.get());
+                overlays.put(file.get(), chain.get(layer - 1).path().orElse(top.get()));
             }
         }
     }
@@ -156,15 +168,16 @@ public final class Stamps {
         return tops.get(backingFile);
     }
 
-    /** Returns the backing files for which no stamp speaks, each with the image at the top of its chain. */
-    Map<Path, Path> unstampedBackingFiles(Map<String, String> recorded) {
-        Map<Path, Path> found = new LinkedHashMap<>(tops);
-        places.forEach((place, images) -> {
-            if (recorded.containsKey(place.key)) {
-                images.forEach(found::remove);
-            }
-        });
-        return found;
+    /** Returns each backing file with the image that is built directly on it. */
+    Map<Path, Path> backingFiles() {
+        return overlays;
+    }
+
+    /** Whether the image is in a directory that has a recorded stamp, because the VM writes there or once did. */
+    boolean isStamped(Path image, Map<String, String> recorded) {
+        return places.entrySet().stream()
+                .anyMatch(place -> recorded.containsKey(place.getKey().key)
+                        && place.getValue().contains(image));
     }
 
     /** Returns the places at which this host does not see the copy that the VM used last. */

@@ -48,7 +48,7 @@ final class Successors {
             Optional<Path> file = DiskImages.path(backing).filter(Successors::isFile);
             // A template may be any age, and its digest shows a commit.
             if (file.isPresent()
-                    && !Templates.isRecorded(file.get(), record.stamps())
+                    && !Templates.isRecordedApart(file.get(), record.stamps())
                     && !firmware.isLeftBehind(file.get())
                     && isWrittenLater(file.get(), top, UNWATCHED_MILLIS)) {
                 return Optional.of(backing);

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The backing files of a VM in directories without a stamp. Each host may have its own file, but the overlay is only
- * valid on the content that it was built on. So the record has a digest of that content in place of a stamp.
+ * The backing files of a VM. Each host may have its own file, and a shared one may be replaced, but the overlay is only
+ * valid on the content that it was built on. So the record has a digest of that content.
  */
 public final class Templates {
     private static final String KEY = "template:";
@@ -43,8 +43,19 @@ public final class Templates {
         digests = new Digests(paths.state().resolve("liveset-templates"));
     }
 
-    static boolean isRecorded(Path file, Map<String, String> recorded) {
+    /** Whether the record has a digest of the file, and the file is in none of the VM's own directories. */
+    static boolean isRecordedApart(Path file, Map<String, String> recorded) {
         return recorded.containsKey(KEY + file);
+    }
+
+    /**
+     * Beside the VM's images, a backing file is often the VM's own, and deleting a snapshot of the stopped VM writes to it.
+     * That also removes the image above it, so the digest holds only together with that image.
+     */
+    private String keyOf(Path file, Map<String, String> recorded) {
+        return stamps.isStamped(file, recorded)
+                ? KEY + file + " under " + stamps.backingFiles().get(file)
+                : KEY + file;
     }
 
     /** Returns the recorded stamps without the digests, which each run calculates again. */
@@ -63,14 +74,13 @@ public final class Templates {
     public Noted note(RunRecord record, Map<String, String> written, Predicate<Path> isInUse) {
         Map<String, String> noted = new TreeMap<>();
         boolean isComplete = true;
-        for (Map.Entry<Path, Path> backing :
-                stamps.unstampedBackingFiles(written).entrySet()) {
-            Path file = backing.getKey();
+        for (Path file : stamps.backingFiles().keySet()) {
             // A local overlay is each host's own, and so is what it is built on. A commit is changing its target.
-            if (firmware.isLeftBehind(backing.getValue()) || record.isMirroredTo(file) || !Files.isRegularFile(file)) {
+            if (firmware.isLeftBehind(stamps.topOf(file)) || record.isMirroredTo(file) || !Files.isRegularFile(file)) {
                 continue;
             }
-            Optional<String> digest = Optional.ofNullable(record.stamps().get(KEY + file));
+            String key = keyOf(file, written);
+            Optional<String> digest = Optional.ofNullable(record.stamps().get(key));
             // The VM changes a backing file only by a commit, and that changes its chain too.
             if ((digest.isEmpty() || record.hasChanges()) && isInUse.test(file)) {
                 try {
@@ -81,15 +91,15 @@ public final class Templates {
                     digest = Optional.empty(); // Only QEMU may read it.
                 }
             }
-            digest.ifPresent(text -> noted.put(KEY + file, text));
+            digest.ifPresent(text -> noted.put(key, text));
         }
         return new Noted(noted, isComplete);
     }
 
     /** Returns the recorded templates that the definition still builds on. */
     List<Path> files(Map<String, String> recorded) {
-        return stamps.unstampedBackingFiles(recorded).keySet().stream()
-                .filter(file -> isRecorded(file, recorded))
+        return stamps.backingFiles().keySet().stream()
+                .filter(file -> recorded.containsKey(keyOf(file, recorded)))
                 .toList();
     }
 
@@ -110,7 +120,7 @@ public final class Templates {
 
     /** Compares one of the {@link #files}. */
     Match compare(Path file, Map<String, String> recorded) throws IOException {
-        String expected = recorded.get(KEY + file);
+        String expected = recorded.get(keyOf(file, recorded));
         Extent extent = expected.startsWith(Extent.WHOLE.word()) ? Extent.WHOLE : Extent.SAMPLES;
         if (!expected.startsWith(extent.word() + " " + Files.size(file) + " ")) {
             return Match.DIFFERENT;

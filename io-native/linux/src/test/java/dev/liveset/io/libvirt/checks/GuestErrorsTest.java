@@ -262,6 +262,19 @@ class GuestErrorsTest implements GuestErrors.Qemu {
         assertEquals(DiskError.LOST, pass(10));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {READ, WRITE, FLUSH})
+    void shouldReportAnIdleGuestThatLostItsDiskBeforeTheUpgrade(int kind) throws IOException {
+        Files.delete(directory.resolve("run/libvirt/liveset/" + VM + ".errors"));
+        failUnheard(kind);
+        isDead = true;
+        startAgent();
+        assertEquals(DiskError.LOST, pass(10));
+
+        startAgent();
+        assertEquals(DiskError.LOST, pass(10));
+    }
+
     @Test
     void shouldCountOnlyTheErrorsAfterAGuestsProtection() {
         errors.onLook(Set.of(), Set.of(), session);

@@ -469,6 +469,47 @@ class OldCopiesTest extends TextHosts {
         assertEquals(SOUND, beta.disks());
     }
 
+    /** Returns the VM's disk on these backing files, from the top down. */
+    private String over(String... backingFiles) {
+        String chain = "";
+        for (int layer = backingFiles.length - 1; layer >= 0; layer--) {
+            chain = "<backingStore type='file'>" + source(backingFiles[layer]) + chain + "</backingStore>";
+        }
+        return disk("vda", "images/db", chain);
+    }
+
+    private void runOverTemplateBeside(String... backingFiles) throws Exception {
+        for (String file : backingFiles) {
+            Files.writeString(directory.resolve(file), "monday");
+        }
+        start(over(backingFiles));
+        awaitDigest(alpha);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRefuseATemplateThatWasReplacedBesideItsOverlay(boolean isStopped) throws Exception {
+        runOverTemplateBeside("images/os");
+        if (isStopped) {
+            stop();
+        }
+        Files.writeString(images.resolve("os"), "a newer one");
+        assertTrue(beta.refusal().contains("/images/os has other content"), beta::refusal);
+
+        Files.writeString(images.resolve("os"), "monday");
+        assertEquals(SOUND, beta.disks());
+    }
+
+    @Test
+    void shouldNotDoubtABaseIntoWhichASnapshotOfTheStoppedVmWasMerged() throws Exception {
+        runOverTemplateBeside("images/snapshot", "images/base");
+        stop();
+        Files.writeString(images.resolve("base"), "with the snapshot");
+        Files.delete(images.resolve("snapshot"));
+        define(over("images/base"));
+        assertTrue(verdictOnBeta().isSound(), verdictOnBeta().details());
+    }
+
     @Test
     void shouldTakeAnotherTemplateForTheRightOneAfterAStartAnyway() throws Exception {
         runOverTemplate();
