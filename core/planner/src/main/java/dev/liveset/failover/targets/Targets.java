@@ -1,5 +1,6 @@
 package dev.liveset.failover.targets;
 
+import java.util.stream.IntStream;
 import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
@@ -43,7 +44,10 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
                 .orElse(planned);
     }
 
-    /** A VM that waits for its turn will start where it keeps the target, even if the planner packs it elsewhere. */
+    /**
+     * A VM that waits for its turn will start where it keeps the target, even if the planner packs it elsewhere. One on a
+     * lost host will not, because a failover waits for no such search.
+     */
     private int withWaitingVmsPlaced(int packed, PlannerPool pool, FailoverPlanner planner) {
         if (packed >= hostFailures || packed == FailoverPromise.DOES_NOT_FIT || !Spreading.isConstrained(pool)) {
             return packed;
@@ -52,7 +56,9 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
         int[] waiting = Placing.placedBy(plan, pool);
         Predicate<PlannerPool> keepsTarget =
                 other -> planner.toleratedHostFailures(other, hostFailures) == hostFailures;
-        boolean isKeptElsewhere = OtherHosts.areWorthTrying(waiting)
+        boolean isFailover = IntStream.of(waiting).anyMatch(vm -> pool.vm(vm).host() != PlannerVm.NO_HOST);
+        boolean isKeptElsewhere = !isFailover
+                && OtherHosts.areWorthTrying(waiting)
                 && OtherHosts.find(pool.after(plan), waiting, keepsTarget).isPresent();
         return isKeptElsewhere ? hostFailures : packed;
     }

@@ -57,4 +57,13 @@ class OtherHostsTest {
         assertEquals(1, ONE_FAILURE.tolerated(pool(2), planner));
         assertEquals(0, ONE_FAILURE.tolerated(pool(1), planner));
     }
+
+    @Test
+    void shouldCountAVmOfALostHostWhereThePlannerPutsIt() {
+        PlannerPool.Builder pool = pool(2).toBuilder();
+        pool.add(PlannerHost.of("lost", 8).with("cpus", 4).alive(false));
+        pool.set(WAITING, pool(2).vm(WAITING).on(3));
+
+        assertEquals(0, ONE_FAILURE.tolerated(pool.build(), planner));
+    }
 }
