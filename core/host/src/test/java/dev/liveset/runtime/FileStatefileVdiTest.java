@@ -1,5 +1,9 @@
 package dev.liveset.runtime;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.BufferPoolMXBean;
+import org.junit.jupiter.params.provider.EnumSource;
+import dev.liveset.runtime.disk.DirectFile.Blocks;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class FileStatefileVdiTest {
     @TempDir
@@ -45,12 +48,12 @@ class FileStatefileVdiTest {
 
     /** A file system with small blocks, and NFS, whose blocks are as large as its largest write. */
     @ParameterizedTest
-    @ValueSource(longs = {4096, 65_536})
-    void shouldSeePastThePageCacheWhatAnotherMachineWrote(long blockBytes) throws Exception {
+    @EnumSource(names = {"PAGES", "LARGER"})
+    void shouldSeePastThePageCacheWhatAnotherMachineWrote(Blocks blocks) throws Exception {
         try (TwoMounts mounts = TwoMounts.create(directory, 73 * 4096, (byte) 99);
-                FileStatefileVdi one = FileStatefileVdi.open(mounts.one(), "nfs4", blockBytes, System::nanoTime);
-                FileStatefileVdi other = FileStatefileVdi.open(mounts.other(), "nfs4", blockBytes, System::nanoTime);
-                FileStatefileVdi cached = FileStatefileVdi.open(mounts.other(), "ext2", 4096, System::nanoTime)) {
+                FileStatefileVdi one = FileStatefileVdi.open(mounts.one(), "nfs4", blocks, System::nanoTime);
+                FileStatefileVdi other = FileStatefileVdi.open(mounts.other(), "nfs4", blocks, System::nanoTime);
+                FileStatefileVdi cached = FileStatefileVdi.open(mounts.other(), "ext2", Blocks.PAGES, System::nanoTime)) {
             ByteBuffer whole = ByteBuffer.allocate((int) one.sizeBytes());
             cached.read(0, whole.duplicate());
             for (int page : new int[] {1, 16, 72}) {
@@ -80,12 +83,12 @@ class FileStatefileVdiTest {
         Path file = Path.of("/proc/self/comm"); // A plain file to the system, but one without direct I/O.
         assumeTrue(Files.isRegularFile(file), "no Linux");
         LivesetException refused = assertThrows(
-                LivesetException.class, () -> FileStatefileVdi.open(file, "vboxsf", 4096, System::nanoTime));
+                LivesetException.class, () -> FileStatefileVdi.open(file, "vboxsf", Blocks.PAGES, System::nanoTime));
         assertTrue(
                 refused.getMessage().contains("(vboxsf) that cannot be read past the page cache"), refused::getMessage);
         LivesetException large = assertThrows(
-                LivesetException.class, () -> FileStatefileVdi.open(image(4096), "ceph", 4 << 20, System::nanoTime));
-        assertTrue(large.getMessage().contains("(ceph) that writes 4194304 bytes at once"), large::getMessage);
+                LivesetException.class, () -> FileStatefileVdi.open(image(4096), "ceph", Blocks.LARGER, System::nanoTime));
+        assertTrue(large.getMessage().contains("(ceph) that writes more than 4096 bytes at once"), large::getMessage);
         assertEquals("proc", assertDoesNotThrow(() -> Mount.typeOf(file)));
     }
 
@@ -94,7 +97,7 @@ class FileStatefileVdiTest {
         Path path = image(4096);
         Path aside = directory.resolve("aside");
         AtomicLong clock = new AtomicLong();
-        try (FileStatefileVdi vdi = FileStatefileVdi.open(path, "tmpfs", 4096, clock::get)) {
+        try (FileStatefileVdi vdi = FileStatefileVdi.open(path, "tmpfs", Blocks.PAGES, clock::get)) {
             vdi.write(0, ByteBuffer.allocate(4096));
             Files.move(path, aside);
             clock.addAndGet(PathIdentityCheck.PERIOD_NANOS);
@@ -170,22 +173,38 @@ class FileStatefileVdiTest {
     @Test
     void shouldOpenAFileOnAnUnknownFileSystemWithOrWithoutDirectIo() throws Exception {
         Path path = image(8192);
-        for (long blockBytes : new long[] {0, DirectFile.blockBytes(path)}) {
-            assumeTrue(blockBytes <= 4096, "the temporary directory has larger blocks");
-            try (FileStatefileVdi vdi = FileStatefileVdi.open(path, Mount.UNKNOWN, blockBytes, System::nanoTime)) {
-                vdi.write(4096, ByteBuffer.allocate(4096).putLong(0, blockBytes + 1));
+        for (Blocks blocks : List.of(Blocks.NO_DIRECT_IO, DirectFile.blocksOf(path))) {
+            assumeTrue(blocks != Blocks.LARGER, "the temporary directory has larger blocks");
+            try (FileStatefileVdi vdi = FileStatefileVdi.open(path, Mount.UNKNOWN, blocks, System::nanoTime)) {
+                vdi.write(4096, ByteBuffer.allocate(4096).putLong(0, blocks.name().length()));
                 ByteBuffer found = ByteBuffer.allocate(4096);
                 vdi.read(4096, found);
-                assertEquals(blockBytes + 1, found.getLong(0));
+                assertEquals(blocks.name().length(), found.getLong(0));
             }
         }
+    }
+
+    /** Each view opens the statefile, and so does each second of a search for a lost one. */
+    @Test
+    void shouldTakeLittleDirectMemoryForAnOpen() throws Exception {
+        Path path = image(8192);
+        assumeTrue(DirectFile.blocksOf(path) != Blocks.NO_DIRECT_IO, "the temporary directory has no direct I/O");
+        BufferPoolMXBean direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .findFirst()
+                .orElseThrow();
+        long before = direct.getTotalCapacity();
+
+        FileStatefileVdi.open(path, "nfs4", Blocks.LARGER, System::nanoTime).close();
+
+        assertTrue(direct.getTotalCapacity() - before < 1 << 20);
     }
 
     @Test
     void shouldLeaveOtherFilesReadableAfterFindingTheBlockSize() throws Exception {
         Path path = image(1 << 20);
         FutureTask<Integer> length = new FutureTask<>(() -> {
-            assertEquals(0, DirectFile.blockBytes(path) % 4096);
+            DirectFile.blocksOf(path);
             return Files.readAllBytes(path).length;
         });
         new Thread(length).start(); // Its buffer cache is empty.
