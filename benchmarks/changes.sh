@@ -6,11 +6,11 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 target=$root/examples/target
 other=$(realpath "${1:?usage: changes.sh OTHER_JAR [VMS [TURNS [SETTINGS]]]}")
 vms=${2:-10000}
-turns=${3:-5}
+turns=${3:-11}
 [ -f "$target/liveset.jar" ] || (cd "$root" && mvn -q -pl examples -am -DskipTests package)
 work=$(mktemp -d)
 pids=()
-trap 'kill -KILL "${pids[@]}" 2>/dev/null; wait; rm -rf "$work"' EXIT
+trap 'kill -KILL "${pids[@]}" 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
 
 pool() { # NAME JAR SETTINGS
     mkdir "$work/$1"
