@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,8 +26,8 @@ public record AdmissionRule(Targets targets, long hosts) {
 
     /** Returns what the change makes worse. Both pools have the same hosts and VMs. */
     public Optional<Breach> harm(PlannerPool before, PlannerPool after, FailoverPlanner planner) {
-        int failures = Math.min(targets.hostFailures(), targets.mostAtOnce());
-        Targets reachable = new Targets(failures, targets.rack(), targets.unfit(), targets.mostAtOnce());
+        Targets reachable = reachable();
+        int failures = reachable.hostFailures();
         PlannerPool with = atWork(after);
         Breach missed = reachable.missedBy(with, planner).orElse(null);
         if (missed == null) {
@@ -44,6 +45,23 @@ public record AdmissionRule(Targets targets, long hosts) {
                 .map(loss -> breach(Breach.Kind.HOST_FAILURES, missed, loss))
                 .or(() -> worseLoss(racks(with, planner), without, with, planner)
                         .map(loss -> breach(Breach.Kind.RACK, missed, loss)));
+    }
+
+    /** Agrees with {@link #harm}, but rejects a lower number without the costly search for an example. */
+    Predicate<PlannerPool> harmlessAfter(PlannerPool before, FailoverPlanner planner) {
+        Targets reachable = reachable();
+        int tolerated = reachable.toleratedOfTarget(atWork(before), planner);
+        return after -> reachable.toleratedOfTarget(atWork(after), planner) >= tolerated
+                && harm(before, after, planner).isEmpty();
+    }
+
+    private Targets reachable() {
+        int failures = Math.min(targets.hostFailures(), targets.mostAtOnce());
+        return new Targets(failures, targets.rack(), targets.unfit(), targets.mostAtOnce());
+    }
+
+    boolean countsAbsentHostsOf(PlannerPool pool) {
+        return !atWork(pool).equals(pool);
     }
 
     boolean isSameAs(AdmissionRule other) {

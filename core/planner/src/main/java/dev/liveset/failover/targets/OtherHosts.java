@@ -1,6 +1,7 @@
 package dev.liveset.failover.targets;
 
 import dev.liveset.failover.PlannerPool;
+import dev.liveset.failover.PlannerVm;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -12,17 +13,13 @@ import java.util.stream.IntStream;
  * choice can take the only room that another VM has after a failure.
  */
 final class OtherHosts {
-    /** Among more VMs, another host for just one of them rarely helps. */
+    /** Of more VMs, only those that use the most resources are tried elsewhere. */
     private static final int MOST_VMS = 4;
 
-    /** Each try is a proof, whose cost grows with the pool. This limits the tries times the pool's VMs. */
-    private static final int MOST_WORK = 16_384;
+    /** Each try is a proof, whose cost grows with the pool. This limits the tries times its VMs and hosts. */
+    private static final int MOST_WORK = 65_536;
 
     private OtherHosts() {}
-
-    static boolean areWorthTrying(int[] vms) {
-        return vms.length > 0 && vms.length <= MOST_VMS;
-    }
 
     /** Returns the first good pool in which one of the VMs has another host. Those with more free memory come first. */
     static Optional<PlannerPool> find(PlannerPool placed, int[] vms, Predicate<PlannerPool> isGood) {
@@ -31,9 +28,15 @@ final class OtherHosts {
                 .boxed()
                 .sorted(Comparator.comparingLong(host -> -placed.freeMib(host)))
                 .toList();
-        int triesLeft = MOST_WORK / placed.vmCount();
+        int[] heaviest = IntStream.of(vms)
+                .boxed()
+                .sorted(Comparator.comparingLong(vm -> -resourcesOf(placed.vm(vm))))
+                .limit(MOST_VMS)
+                .mapToInt(Integer::intValue)
+                .toArray();
+        int triesLeft = MOST_WORK / Math.max(1, placed.vmCount() * placed.hostCount());
         for (int host : emptiestFirst) {
-            for (int vm : vms) {
+            for (int vm : heaviest) {
                 if (triesLeft > 0 && occupancy.canMove(vm, host)) {
                     triesLeft--;
                     PlannerPool other =
@@ -45,5 +48,9 @@ final class OtherHosts {
             }
         }
         return Optional.empty();
+    }
+
+    private static long resourcesOf(PlannerVm vm) {
+        return vm.resources().values().stream().mapToLong(Long::longValue).sum();
     }
 }

@@ -38,7 +38,7 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         FailoverPlan plan = answerIn(variant, planner);
         int[] placed = placedBy(plan, variant);
         boolean mayTryOthers = rule != null
-                && OtherHosts.areWorthTrying(placed)
+                && placed.length > 0
                 && IntStream.of(placed).noneMatch(vm -> hasLostItsHost(vm, variant));
         if (mayTryOthers && Spreading.isConstrained(variant.after(plan))) {
             return harmless(variant, plan, unprotected, planner);
@@ -71,12 +71,17 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         }
         PlannerPool before = without.build();
         PlannerPool planned = with.build();
-        Predicate<PlannerPool> isHarmless =
-                after -> rule.harm(before, after, planner).isEmpty();
-        if (isHarmless.test(planned)) {
-            return plan;
+        Predicate<PlannerPool> isHarmless = rule.harmlessAfter(before, planner);
+        // The rule counts hosts that are away, but the next failure will not wait for them.
+        Predicate<PlannerPool> holdsNow = any -> planner.toleratedHostFailures(any, target) >= target;
+        Optional<PlannerPool> found = Optional.empty();
+        if (rule.countsAbsentHostsOf(planned) && !holdsNow.test(planned) && holdsNow.test(before)) {
+            found = OtherHosts.find(planned, placed, holdsNow.and(isHarmless));
         }
-        return OtherHosts.find(planned, placed, isHarmless)
+        if (found.isEmpty() && !isHarmless.test(planned)) {
+            found = OtherHosts.find(planned, placed, isHarmless);
+        }
+        return found
                 .map(better -> answerIn(pinnedAsIn(better, variant, placed), planner))
                 .orElse(plan);
     }

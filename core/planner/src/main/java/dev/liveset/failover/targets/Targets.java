@@ -58,7 +58,6 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
                 other -> planner.toleratedHostFailures(other, hostFailures) == hostFailures;
         boolean isFailover = IntStream.of(waiting).anyMatch(vm -> pool.vm(vm).host() != PlannerVm.NO_HOST);
         boolean isKeptElsewhere = !isFailover
-                && OtherHosts.areWorthTrying(waiting)
                 && OtherHosts.find(pool.after(plan), waiting, keepsTarget).isPresent();
         return isKeptElsewhere ? hostFailures : packed;
     }
