@@ -137,7 +137,8 @@ public enum Refusal {
 
     NO_ANSWER(
             Reason.UNREACHABLE,
-            "The host does not answer (%s). Check that Liveset runs there, and that this user may use its socket."),
+            "The host does not answer (%s). Check that Liveset runs there with this state directory, and that this"
+                    + " user may use its socket."),
     OTHER_POOL(Reason.UNREACHABLE, "No host of the pool '%s' answers, and one belongs to %s"),
     MIXED_POOLS(
             Reason.UNREACHABLE,

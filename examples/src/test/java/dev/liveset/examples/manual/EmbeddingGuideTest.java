@@ -164,9 +164,7 @@ class EmbeddingGuideTest {
     @Timeout(120)
     void shouldProtectAndListAVmWithTheFirstProgramsOfTheClient() throws Exception {
         assertTrue(read("CLIENT").split("```", 3)[1].contains("class ListVms"));
-        Path protect = directory.resolve("Protect.java");
         Path state = directory.resolve("daemon");
-        Files.writeString(protect, Files.readString(protect).replace("/var/lib/liveset", state.toString()));
         String address = freeAddress();
         UUID vm = UUID.randomUUID();
         try (Member member = Member.builder()
@@ -179,7 +177,7 @@ class EmbeddingGuideTest {
                 .vms((Hypervisor) loader.loadClass("FirstHost").getConstructor().newInstance(), 4096)
                 .join()
                 .get()) {
-            Process client = launch("Protect", vm.toString(), "db1");
+            Process client = launch("Protect", state.toString(), vm.toString(), "db1");
             try {
                 assertTrue(client.inputReader().lines().anyMatch(line -> line.startsWith("VM_STARTED ")));
                 Process list = launch("ListVms", state.toString());
