@@ -18,6 +18,9 @@ import java.util.function.Predicate;
 public final class Templates {
     private static final String KEY = "template:";
 
+    /** Marks an image that the guest writes to, or once did. */
+    private static final String OWN_KEY = "own:";
+
     /** The mirror of all VMs waits for this, and comes back for a slow digest. */
     private static final Duration NOTING = Duration.ofMillis(300);
 
@@ -58,6 +61,25 @@ public final class Templates {
                 : KEY + file;
     }
 
+    /** Returns the marks to record for the VM's own images. An image keeps its mark when a snapshot makes it a base. */
+    public static Map<String, String> ownImages(Stamps stamps, Map<String, String> recorded) {
+        Map<String, String> marks = new TreeMap<>();
+        stamps.sharedImages().forEach((image, isTop) -> {
+            if (isTop || recorded.containsKey(OWN_KEY + image)) {
+                marks.put(OWN_KEY + image, "yes");
+            }
+        });
+        return marks;
+    }
+
+    /**
+     * The base of the VM's own snapshot is no template. QEMU writes to it without changing the chain, when a checkpoint is
+     * deleted or a commit is aborted. So it gets no digest, and the stamp of its directory speaks for it.
+     */
+    private boolean isOwnBase(Path file, Map<String, String> recorded) {
+        return recorded.containsKey(OWN_KEY + file) && stamps.isStamped(file, recorded);
+    }
+
     /** Returns the recorded stamps without the digests, which each run calculates again. */
     public static Map<String, String> without(Map<String, String> recorded) {
         Map<String, String> rest = new TreeMap<>(recorded);
@@ -77,6 +99,9 @@ public final class Templates {
         for (Path file : stamps.backingFiles().keySet()) {
             // A local overlay is each host's own, and so is what it is built on. A commit is changing its target.
             if (firmware.isLeftBehind(stamps.topOf(file)) || record.isMirroredTo(file) || !Files.isRegularFile(file)) {
+                continue;
+            }
+            if (isOwnBase(file, written)) {
                 continue;
             }
             String key = keyOf(file, written);

@@ -510,6 +510,21 @@ class OldCopiesTest extends TextHosts {
         assertTrue(verdictOnBeta().isSound(), verdictOnBeta().details());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotDoubtTheBaseOfASnapshotToWhichQemuHasWritten(boolean isLaterRun) throws Exception {
+        image("images/base", Instant.now());
+        start(disk("vda", "images/base"));
+        alpha.runs(over("images/base"));
+        if (isLaterRun) {
+            stop();
+            alpha.start(over("images/base"));
+        }
+        Files.writeString(images.resolve("base"), "without the bitmap of a checkpoint");
+        alpha.keeper.follow();
+        assertTrue(verdictOnBeta().isSound(), verdictOnBeta().details());
+    }
+
     @Test
     void shouldTakeAnotherTemplateForTheRightOneAfterAStartAnyway() throws Exception {
         runOverTemplate();
