@@ -4,6 +4,7 @@ import static dev.liveset.examples.libvirt.DaemonPair.await;
 import static dev.liveset.examples.libvirt.DaemonPair.within;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -156,6 +157,42 @@ class DiskErrorsIT extends OperatorStory {
         assertRestartsOnce("unsent");
     }
 
+    @Test
+    void shouldCountErrorsFromBeforeTheProtectionOnlyIfTheDiskIsStillDead() throws Exception {
+        serveWithOneFailure("healed", "read_aio");
+        Path healed = Files.writeString(directory.resolve("healed.xml"), nbdDefinition("healed", ""));
+        pair.type("h2", "virsh define " + healed + " && virsh start healed");
+        awaitFailedRequest("h2", "healed");
+        String healedRun = pair.type("h2", "virsh domid healed");
+        define("h1", "dead", "");
+        pair.type("h1", "virsh start dead");
+        assertCountsOn("dead");
+        pair.replaceMount("h1");
+        awaitFailedRequest("h1", "dead");
+
+        pair.type("h2", "liveset vm protect healed");
+        pair.type("h1", "liveset vm protect dead");
+        guests.addAll(List.of("healed", "dead"));
+
+        await("an alert", () -> order("status").contains("dead is not working"));
+        assertFalse(order("status").contains("healed is not working"));
+        assertRestartsOnce("dead");
+        assertEquals(healedRun, pair.type("h2", "virsh domid healed"));
+    }
+
+    @Test
+    void shouldRestartAGuestWithLastingErrorsThatAnOperatorMigrates() throws Exception {
+        guests.add("broken");
+        serveWithOneFailure("broken", "write_aio"); // The guest gives up before its first count.
+        startOnNbd("broken", "h1", xml -> xml);
+        await("an alert", () -> order("status").contains("broken is not working"));
+
+        String answer = pair.ask("h1", "--wait vm migrate broken h2").text();
+
+        assertTrue(within(RESTART, () -> boots("broken") > 0), () -> answer + "\n" + order("status"));
+        assertHas(order("--all why broken"), "its guest gets I/O errors");
+    }
+
     /** Unlike other disks, it also counts the failures for which QEMU pauses the guest. */
     private static String withScsiDisk(String xml) {
         return xml.replace("bus='virtio'", "bus='scsi'")
@@ -189,19 +226,23 @@ class DiskErrorsIT extends OperatorStory {
     /** The guest makes no request after that one. */
     private void failFirstRead(String vm, String host) throws Exception {
         guests.add(vm);
-        Files.write(directory.resolve(vm + ".raw"), Arrays.copyOf(WitnessGuest.bootSector(), 1 << 20));
+        serveWithOneFailure(vm, "read_aio");
+        startOnNbd(vm, host, xml -> xml);
+        awaitFailedRequest(host, vm);
+    }
+
+    private void serveWithOneFailure(String vm, String event) throws Exception {
+        Files.write(directory.resolve(vm + ".raw"), Arrays.copyOf(WitnessGuest.bootSector(), 32 << 20));
         Files.writeString(directory.resolve(vm + ".rules"), """
                 [inject-error]
-                event = "read_aio"
+                event = "%s"
                 sector = "1"
                 once = "on"
-                """);
+                """.formatted(event));
         pair.type(
                 "h1",
                 "qemu-nbd --fork --persistent --shared=16 --socket=%s -f raw blkdebug:%2$s.rules:%2$s.raw"
                         .formatted(socket(vm), vm));
-        startOnNbd(vm, host, xml -> xml);
-        awaitFailedRequest(host, vm);
     }
 
     /** A boot loader does that when it notes its choice. */
@@ -219,15 +260,18 @@ class DiskErrorsIT extends OperatorStory {
         await("a request has failed", () -> pair.attempt(host, count).startsWith("1"));
     }
 
-    private void startOnNbd(String vm, String host, UnaryOperator<String> change) throws Exception {
-        String id = UUID.randomUUID().toString();
-        String xml = WitnessGuest.definition(vm, id, Path.of("none"), log(vm))
+    private String nbdDefinition(String vm, String id) {
+        return WitnessGuest.definition(vm, id, Path.of("none"), log(vm))
                 .replace("<disk type='file'", "<disk type='network'")
                 .replace("qcow2", "raw")
                 .replace(
                         "<source file='none'/>",
                         "<source protocol='nbd'><host transport='unix' socket='" + socket(vm) + "'/></source>");
-        Files.writeString(pair.definitions().resolve(id + ".xml"), change.apply(xml));
+    }
+
+    private void startOnNbd(String vm, String host, UnaryOperator<String> change) throws Exception {
+        String id = UUID.randomUUID().toString();
+        Files.writeString(pair.definitions().resolve(id + ".xml"), change.apply(nbdDefinition(vm, id)));
         await(vm + " is in the pool", () -> pair.ask("h1", "vm add " + vm).code() == 0);
         assertHas(order("--wait vm start " + vm + " " + host), "running on " + host);
     }
