@@ -48,7 +48,7 @@ final class GuestCables {
         await("the pool trusts the cable of " + host, () -> !isReported(host));
     }
 
-    private boolean isReported(String host) {
+    boolean isReported(String host) {
         return pair.ask(host, "status").text().replaceAll("\\s+", " ").contains("uplink of lan on " + host);
     }
 }

@@ -180,6 +180,18 @@ class InspectionsTest {
     }
 
     @Test
+    void shouldGoOnAnsweringForAVmWithANetworkWhileLibvirtdIsDown() throws Exception {
+        String card = "<interface type='direct'><source dev='lo' mode='bridge'/></interface>";
+        driver.define(
+                VM, Files.readString(root.resolve("domains/" + VM + ".xml")).replace("<devices>", "<devices>" + card));
+        assertEquals("", obstacleAfter(0));
+
+        libvirtd.close();
+
+        assertEquals("", obstacleAfter(3 * CheckSchedule.PASSED_NANOS));
+    }
+
+    @Test
     void shouldBarAMigrationUntilASlowFirstCheckEnds() throws Exception {
         isSlow = true;
         assertEquals(Optional.empty(), inspections.of(VM));
