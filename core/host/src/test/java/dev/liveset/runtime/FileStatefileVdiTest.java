@@ -1,9 +1,5 @@
 package dev.liveset.runtime;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.BufferPoolMXBean;
-import org.junit.jupiter.params.provider.EnumSource;
-import dev.liveset.runtime.disk.DirectFile.Blocks;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,12 +8,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.liveset.LivesetException;
 import dev.liveset.runtime.disk.DirectFile;
+import dev.liveset.runtime.disk.DirectFile.Blocks;
 import dev.liveset.runtime.disk.PathIdentityCheck;
 import dev.liveset.runtime.files.MountTable;
 import dev.liveset.runtime.host.Mount;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FileStatefileVdiTest {
     @TempDir
@@ -53,7 +53,8 @@ class FileStatefileVdiTest {
         try (TwoMounts mounts = TwoMounts.create(directory, 73 * 4096, (byte) 99);
                 FileStatefileVdi one = FileStatefileVdi.open(mounts.one(), "nfs4", blocks, System::nanoTime);
                 FileStatefileVdi other = FileStatefileVdi.open(mounts.other(), "nfs4", blocks, System::nanoTime);
-                FileStatefileVdi cached = FileStatefileVdi.open(mounts.other(), "ext2", Blocks.PAGES, System::nanoTime)) {
+                FileStatefileVdi cached =
+                        FileStatefileVdi.open(mounts.other(), "ext2", Blocks.PAGES, System::nanoTime)) {
             ByteBuffer whole = ByteBuffer.allocate((int) one.sizeBytes());
             cached.read(0, whole.duplicate());
             for (int page : new int[] {1, 16, 72}) {
@@ -87,7 +88,8 @@ class FileStatefileVdiTest {
         assertTrue(
                 refused.getMessage().contains("(vboxsf) that cannot be read past the page cache"), refused::getMessage);
         LivesetException large = assertThrows(
-                LivesetException.class, () -> FileStatefileVdi.open(image(4096), "ceph", Blocks.LARGER, System::nanoTime));
+                LivesetException.class,
+                () -> FileStatefileVdi.open(image(4096), "ceph", Blocks.LARGER, System::nanoTime));
         assertTrue(large.getMessage().contains("(ceph) that writes more than 4096 bytes at once"), large::getMessage);
         assertEquals("proc", assertDoesNotThrow(() -> Mount.typeOf(file)));
     }
@@ -176,7 +178,8 @@ class FileStatefileVdiTest {
         for (Blocks blocks : List.of(Blocks.NO_DIRECT_IO, DirectFile.blocksOf(path))) {
             assumeTrue(blocks != Blocks.LARGER, "the temporary directory has larger blocks");
             try (FileStatefileVdi vdi = FileStatefileVdi.open(path, Mount.UNKNOWN, blocks, System::nanoTime)) {
-                vdi.write(4096, ByteBuffer.allocate(4096).putLong(0, blocks.name().length()));
+                vdi.write(
+                        4096, ByteBuffer.allocate(4096).putLong(0, blocks.name().length()));
                 ByteBuffer found = ByteBuffer.allocate(4096);
                 vdi.read(4096, found);
                 assertEquals(blocks.name().length(), found.getLong(0));

@@ -37,9 +37,8 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
     FailoverPlan startsIn(PlannerPool variant, BitSet unprotected, FailoverPlanner planner) {
         FailoverPlan plan = answerIn(variant, planner);
         int[] placed = placedBy(plan, variant);
-        boolean mayTryOthers = rule != null
-                && placed.length > 0
-                && IntStream.of(placed).noneMatch(vm -> hasLostItsHost(vm, variant));
+        boolean mayTryOthers =
+                rule != null && placed.length > 0 && IntStream.of(placed).noneMatch(vm -> hasLostItsHost(vm, variant));
         if (mayTryOthers && Spreading.isConstrained(variant.after(plan))) {
             return harmless(variant, plan, unprotected, planner);
         }
@@ -81,8 +80,7 @@ public record Placing(PlannerPool pool, List<VmPreference> preferences, int targ
         if (found.isEmpty() && !isHarmless.test(planned)) {
             found = OtherHosts.find(planned, placed, isHarmless);
         }
-        return found
-                .map(better -> answerIn(pinnedAsIn(better, variant, placed), planner))
+        return found.map(better -> answerIn(pinnedAsIn(better, variant, placed), planner))
                 .orElse(plan);
     }
 

@@ -1,6 +1,5 @@
 package dev.liveset.failover.targets;
 
-import java.util.stream.IntStream;
 import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.FailoverPlan;
 import dev.liveset.failover.FailoverPlanner;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
