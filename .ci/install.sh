@@ -81,6 +81,8 @@ install_for() {
             install_optional ganesha.nfsd nfs-ganesha nfs-ganesha-vfs
             install_optional virt-install virtinst
             install_optional xorriso xorriso
+            install_optional iptables iptables
+            install_optional dnsmasq dnsmasq-base
             install_optional pgrep procps
             install_optional ipmi_sim fence-agents openipmi ipmitool
             ;;
