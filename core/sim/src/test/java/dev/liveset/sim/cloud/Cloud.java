@@ -3,6 +3,7 @@ package dev.liveset.sim.cloud;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.Reason;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
 import dev.liveset.recovery.CommandResult;
@@ -73,6 +74,7 @@ final class Cloud implements AutoCloseable {
             public void start(VmRecord vm, Permit permit) throws Exception {
                 if (!host.runningVms().contains(vm.vm().uuid())) {
                     guests.get(vm.vm().uuid()).booted = Size.of(vm);
+                    guests.get(vm.vm().uuid()).bootedAt = pool.now();
                 }
                 super.start(vm, permit);
             }
@@ -248,9 +250,19 @@ final class Cloud implements AutoCloseable {
         }
         guest.ordered = next;
         if (random.nextBoolean()) {
-            promptly(operations().restart(guest.id).done()).orThrow();
-            assertEquals(next, guest.booted, guest::toString);
+            restart(guest);
         }
+    }
+
+    /** The judge sees a guest on its machine a moment before the pool does, which refuses a restart until then. */
+    private void restart(Guest guest) {
+        boolean isJustStarting = pool.now().isBefore(guest.bootedAt.plusSeconds(1));
+        CommandResult result = promptly(operations().restart(guest.id).done());
+        if (isJustStarting && result.reason() == Reason.WRONG_STATE) {
+            return;
+        }
+        result.orThrow();
+        assertEquals(guest.ordered, guest.booted, guest::toString);
     }
 
     private void migrate(Guest guest) {

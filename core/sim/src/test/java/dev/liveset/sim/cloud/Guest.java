@@ -2,6 +2,7 @@ package dev.liveset.sim.cloud;
 
 import dev.liveset.recovery.VmSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;
 
@@ -32,6 +33,8 @@ final class Guest {
 
     /** The guest keeps this size until it boots again. */
     Size booted = Size.NONE;
+
+    Instant bootedAt = Instant.EPOCH;
 
     boolean shouldRun;
 
