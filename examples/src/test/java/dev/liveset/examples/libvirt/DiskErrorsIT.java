@@ -32,9 +32,11 @@ class DiskErrorsIT extends OperatorStory {
         pair.set("storage-limit = 5s");
     }
 
+    /** The pool has no room for the guests of all stories. */
     @AfterEach
-    void stopGuests() {
+    void removeGuests() {
         powerOff(String.join(" ", guests));
+        guests.forEach(vm -> order("vm remove " + vm));
         guests.clear();
     }
 
