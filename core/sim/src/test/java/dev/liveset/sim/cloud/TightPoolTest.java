@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The VM big fills h1, and needs all CPUs of h2 after a failure. So the VM web belongs on h3, against the packed plan. */
 @Tag("slow")
 class TightPoolTest {
-    private static final Duration DELAY = Duration.ofSeconds(120);
+    private static final Duration DELAY = Duration.ofMinutes(2);
 
     private TestPool pool;
 
@@ -67,7 +67,7 @@ class TightPoolTest {
     }
 
     private void loseHost(String name) {
-        pool.play("power-off " + name).run(Duration.ofSeconds(120));
+        pool.play("power-off " + name).run(Duration.ofMinutes(2));
     }
 
     private String hostOf(String vm) {
