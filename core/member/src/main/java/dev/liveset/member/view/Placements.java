@@ -205,7 +205,7 @@ public final class Placements {
     }
 
     int target() {
-        return picture.table().haEnabled() ? picture.table().hostFailuresToTolerate() : 0;
+        return picture.target();
     }
 
     int countBrokenRules() {
