@@ -1,5 +1,7 @@
 package dev.liveset.agent.forwarding;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -245,15 +247,17 @@ class CommandForwardingTest {
         assertEquals(Status.REFUSED, answers.get(2L).status());
     }
 
-    @Test
-    void shouldRepeatOnlyTheOldestCommandOftenWhileAMasterIsHeardAndDoesNotAnswer() {
+    @ParameterizedTest
+    @ValueSource(longs = {10, 50, 100})
+    void shouldRepeatOnlyTheOldestCommandOftenWhileAMasterIsHeardAndDoesNotAnswer(long tickMillis) {
         begin(2);
+        sender.advance(2 * SECOND, status(0, 1));
         sent.clear();
-        for (long now = 2 * SECOND; now < 3 * SECOND; now += CommandSender.FIRST_REPEAT_NANOS) {
-            sender.advance(now, status(0, 1));
+        for (long millis = 2000 + tickMillis; millis <= 3000; millis += tickMillis) {
+            sender.advance(millis * 1_000_000, status(0, 1));
         }
         assertEquals(100, sent.stream().filter(packet -> packet.number() == 1).count());
-        assertEquals(3, sent.stream().filter(packet -> packet.number() == 2).count());
+        assertEquals(2, sent.stream().filter(packet -> packet.number() == 2).count());
     }
 
     @Test
