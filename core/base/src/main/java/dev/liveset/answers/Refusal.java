@@ -117,10 +117,7 @@ public enum Refusal {
             Reason.NO_ROOM,
             "The statefile has no room for more VMs and settings; remove some, or move the pool to a "
                     + "larger statefile."),
-    NO_PLACE(
-            Reason.NO_ROOM,
-            "VM %s was not started: %s. Stop other VMs, add a host, or turn admission-control off to let "
-                    + "it wait."),
+    NO_PLACE(Reason.NO_ROOM, "VM %s was not started: %s. %s, or turn admission-control off to let it wait."),
     WAITS_FOR_PLACE(Reason.NO_ROOM, "%s It will start as soon as a host can take it, unless you stop it."),
     NO_PLACE_AFTER_STOP(Reason.NO_ROOM, "VM %s was not restarted, because no host could start it again. %s"),
     NO_ROOM_TO_RETURN(Reason.NO_ROOM, "%s is online, but other VMs take the room of these, which are not back: %s."),

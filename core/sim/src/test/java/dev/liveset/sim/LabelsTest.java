@@ -278,6 +278,38 @@ class LabelsTest {
     }
 
     @Test
+    void shouldAdviseLabelsWhereLabelsAreMissing() {
+        pool.start();
+        done(operations().admissionControl(true));
+        VmSpec spec = spec(vm -> vm.require("zone", "b"));
+
+        assertRefused("zone=b. Give a host these labels", operations().protect(spec));
+        done(operations().labelHost(host("h2"), "zone", "b"));
+        UUID vm = run(same -> same.require("zone", "b"));
+
+        done(operations().labelHost(host("h2"), "zone", null));
+        assertRefused("required labels", operations().restart(vm).written());
+    }
+
+    @Test
+    void shouldAdviseTheResourceThatIsShort() {
+        pool.start();
+        done(operations().tolerate(1));
+        done(operations().admissionControl(true));
+
+        assertRefused(
+                "lacks 3 cpus. Stop other VMs that use cpus, declare more",
+                operations().protect(spec(vm -> vm.resource("cpus", 3))));
+        giveEachHost("cpus", 4);
+        run(vm -> vm.resource("cpus", 3));
+        run(vm -> vm.resource("cpus", 3));
+
+        assertRefused(", for lack of cpus.", operations().protect(spec(vm -> vm.resource("cpus", 3))));
+        assertRefused(
+                "of memory. Stop other VMs, add a host,", operations().protect(spec(vm -> vm.memoryMib(1 << 24))));
+    }
+
+    @Test
     void shouldPassOverAPreferredHostThatLacksAResource() {
         pool.start();
         giveEachHost("gpu", 1);

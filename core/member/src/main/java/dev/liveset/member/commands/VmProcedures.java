@@ -273,7 +273,7 @@ final class VmProcedures {
                                 : picture.lacksWatchdog(vm.host())
                                                 && !planned.host(vm.host()).enabled()
                                         ? "Arm the watchdog of " + picture.name(vm.host()) + " first."
-                                        : "Check its memory, its allowed hosts and its group.");
+                                        : "Check its memory, resources, required labels, allowed hosts and group.");
     }
 
     private CompletableFuture<CommandResult> startAgain(VmRecord vm, PoolCommand start, long begunNanos) {

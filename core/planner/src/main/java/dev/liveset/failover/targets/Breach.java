@@ -4,6 +4,7 @@ import dev.liveset.failover.CounterExample;
 import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.Protection;
+import dev.liveset.failover.search.Room;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,7 +45,19 @@ public record Breach(Kind kind, int tolerated, int target, PlannerPool pool, Opt
                 .map(PlannerVm::name)
                 .toList();
         return (lost.isEmpty() ? ":" : ": after a loss of " + few(lost, " and ")) + " there is no place for "
-                + few(left, ", ");
+                + few(left, ", ") + lackingResources(loss);
+    }
+
+    /** Names the resources other than memory that are short, because the reader would otherwise look at memory. */
+    private String lackingResources(CounterExample loss) {
+        List<String> resources = loss.leftOver().stream()
+                .filter(over -> pool.vm(over.vm()).protection() == Protection.PROTECTED)
+                .map(Room.Lack::of)
+                .filter(lack -> !lack.isMemory())
+                .map(Room.Lack::resource)
+                .distinct()
+                .toList();
+        return resources.isEmpty() ? "" : ", for lack of " + few(resources, " and ");
     }
 
     static String few(List<String> names, String separator) {
