@@ -163,6 +163,18 @@ class StatusFormatterTest {
     }
 
     @Test
+    void shouldShowAResourceInUseThatTheHostDoesNotDeclare() {
+        vm(DB, "db", 256, 0);
+        Attributes usesGpu = Attributes.parse(Attribute.Scope.VM, List.of("resources=gpu=1"), host -> -1);
+        vms.set(0, vms.get(0).withAttributes(usesGpu));
+        host(0, true, runs(DB, 0));
+
+        String listed = new StatusFormatter(view()).hosts(Map.of());
+
+        assertTrue(listed.contains("1 of 0 gpu"), listed);
+    }
+
+    @Test
     void shouldNameTheGuestsOutsideThePoolWithoutCallingThemAProblem() {
         assertFalse(text().contains("outside the pool"));
         host(0, true, List.of(runs(WEB, 0)));

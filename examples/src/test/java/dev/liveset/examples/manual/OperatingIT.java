@@ -155,6 +155,10 @@ class OperatingIT {
         says(2, "ha maybe", "ha on|off");
         says(2, "ha tolerate many", "from 0 to 63");
         says(2, "confirm-dead beta soon", "not the number of an incarnation");
+        says(2, "vm remove wab", "the most similar name is web.");
+        says(2, "host set alpha beta rack=a1", "takes one host");
+        says(0, "vm migrate web beta", "web is already on beta.");
+        says(0, "vm add a memory=64 MB order=3", "a was added");
         says(0, "vm add a 64MB order=3", "a was added");
         says(1, "vm restart a", "To start it: liveset vm start a");
         says(
@@ -162,6 +166,7 @@ class OperatingIT {
                 "vm start a web gamma",
                 "assigned to beta. If it is running there, migrate it: liveset vm migrate web gamma");
         says(0, "vm set a web hosts=gamma", "The settings of web were changed. It stays on beta until");
+        says(0, "rebalance", "each of these VMs would be shut down and started again");
         says(1, "vm migrate web alpha", "liveset vm set web hosts=gamma,alpha");
         says(0, "vm set web hosts=beta", "The settings of web were changed.");
         String refusal = says(1, "host maintenance beta", "web");

@@ -244,7 +244,10 @@ public final class StatusFormatter {
             long memory = host.memoryMib().orElse(-1);
             StringJoiner more = new StringJoiner(", ");
             Map<String, Long> used = host.usedResources();
-            host.resources().forEach((name, all) -> more.add(used.getOrDefault(name, 0L) + " of " + all + " " + name));
+            Map<String, Long> declared = new TreeMap<>(host.resources());
+            // A VM keeps running when its host no longer declares a resource.
+            used.keySet().forEach(name -> declared.putIfAbsent(name, 0L));
+            declared.forEach((name, all) -> more.add(used.getOrDefault(name, 0L) + " of " + all + " " + name));
             if (!host.rack().isEmpty()) {
                 more.add("rack " + host.rack());
             }

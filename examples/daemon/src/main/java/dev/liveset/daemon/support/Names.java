@@ -47,7 +47,9 @@ public final class Names {
             List<String> names = pool.vms().stream().map(VmView::name).toList();
             String known = names.isEmpty() ? "the pool has none yet" : "this pool has " + TextTable.few(names);
             return LivesetException.invalid("There is no VM '" + name + "'; "
-                    + NearestWord.of(name, names).map(near -> "write " + near).orElse(known) + ".");
+                    + NearestWord.of(name, names)
+                            .map(near -> "the most similar name is " + near)
+                            .orElse(known) + ".");
         });
     }
 
