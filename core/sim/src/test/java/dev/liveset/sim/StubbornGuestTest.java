@@ -17,6 +17,7 @@ import dev.liveset.recovery.VmState;
 import dev.liveset.recovery.VmStop;
 import dev.liveset.runtime.VmOrder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -201,6 +202,18 @@ class StubbornGuestTest extends PoolFixture {
         pass(70);
         done(operations().stop(db).done());
         assertEquals("", at("db"));
+    }
+
+    @Test
+    void shouldAnswerTheStopOfAStoppedVmAtOnceInALargePool() {
+        pool = TestPool.of(16).asShipped();
+        start("db", 1, "h2");
+        done(operations().stop(vms.get("db")).done());
+        Instant before = pool.now();
+
+        done(operations().stop(vms.get("db")).done());
+        Duration took = Duration.between(before, pool.now());
+        assertTrue(took.toSeconds() < 5, took::toString);
     }
 
     @Test

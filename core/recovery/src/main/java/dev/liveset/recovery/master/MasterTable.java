@@ -175,7 +175,8 @@ public final class MasterTable {
 
     void put(VmRecord given) {
         VmRecord record = matched(given);
-        if (MoveStage.of(record) == MoveStage.NONE) {
+        // A stop ends a move while the guest may still be shutting down on the source, where a repeated stop must look.
+        if (MoveStage.of(record) == MoveStage.NONE && record.desiredRunning()) {
             notes(VmNote.FROM).remove(record.vm());
         }
         Integer place = places.get(record.vm());
