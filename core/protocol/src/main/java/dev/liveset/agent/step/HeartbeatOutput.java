@@ -98,7 +98,6 @@ final class HeartbeatOutput {
             effects.add(write);
             lease.writeBegins(write.section);
         }
-        refuseJoins();
         if (statefile.isReadDue()) {
             changes.beforeRead();
         }
@@ -106,16 +105,14 @@ final class HeartbeatOutput {
         statefile.advanceBesideCycles(nowNanos, effects);
     }
 
-    /** The first section of an older host may already ask to join. */
-    void onRead() {
-        if (quorum.online()) {
+    /**
+     * Tells the quorum which hosts it must not take in. This precedes the quorum's step, because the event that shows a
+     * host to be too old or its link to be lossy may also carry its request to join.
+     */
+    void refuseJoins(Event event) {
+        if (event instanceof Event.StatefileRead && quorum.online()) {
             releases.onTable(recovery.table());
         }
-        refuseJoins();
-    }
-
-    /** Tells the quorum which hosts it must not take in. */
-    private void refuseJoins() {
         quorum.refuseJoins(unwelcome | packets.unfit() | releases.older());
     }
 }

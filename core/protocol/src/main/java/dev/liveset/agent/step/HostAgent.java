@@ -95,9 +95,7 @@ public final class HostAgent {
         }
         stalls.onStep(nowNanos);
         rules.hit(events.take(nowNanos, event));
-        if (event instanceof Event.StatefileRead) {
-            output.onRead();
-        }
+        output.refuseJoins(event);
         if (!ended()) {
             quorum.weigh(parts.linkEvidence.weight(nowNanos, parts.packets.isLossyWithAll(nowNanos)));
             quorum.onNetworkSigns(parts.linkEvidence.signs(nowNanos) | parts.packets.signs(nowNanos));
