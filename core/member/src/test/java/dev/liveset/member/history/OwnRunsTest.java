@@ -46,6 +46,7 @@ class OwnRunsTest {
     private final JournalLog log = new JournalLog();
     private final OwnRuns runs = new OwnRuns();
     private List<Manifest> manifests = List.of();
+    private long heard = 0b11;
     private long nowNanos;
 
     private void masterRecords(JournalEvent.Type type, int host, long permit) {
@@ -79,6 +80,7 @@ class OwnRunsTest {
                 log,
                 manifests,
                 nowNanos,
+                heard,
                 author -> true,
                 entries -> entries.forEach(entry -> {
                     log.record(0, entry, 0);
@@ -95,6 +97,15 @@ class OwnRunsTest {
         assertEquals(List.of(), report(RunNews.Kind.STARTED, 8));
         assertEquals(List.of("web went down on h1."), report(RunNews.Kind.ENDED, 8));
         assertEquals(List.of("web started on h1."), report(RunNews.Kind.RESTARTED_IN_PLACE, 8));
+    }
+
+    @Test
+    void shouldRecordAnArrivalAsSoonAsItsSourceFallsSilent() {
+        masterRecords(JournalEvent.Type.VM_STARTED, 1, 7);
+        assertEquals(List.of(), report(RunNews.Kind.ARRIVED, 8));
+
+        heard = 0b01;
+        assertEquals(List.of("web migrated from h2 to h1."), after(1));
     }
 
     @Test
