@@ -55,6 +55,20 @@ class PairMatrixTest {
         MATRIX.play("2/xenserver/outside/change-key/lossy-card:h1/+7").check();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                // The packet that shows a link to be lossy also asks to join.
+                "3/xenserver/pool/removed:h2/lossy-card:h1/+0",
+                // A VM arrives just before the reset of its source, whose daemon hangs. It is not lost.
+                "2/xenserver/pool/shut-down:h2/daemon-hang:h2/+20.5",
+                // A guest that is paused does not shut down.
+                "3/xenserver/pool/stop-vm:h2/vm-disk-lost:h2/-2"
+            })
+    void aPairDoesNoHarmBeyondTheLimitsWithTheTimingsOfPoolCreate(String pair) {
+        PairMatrix.of(TimingPresets.responsive()).play(pair).check();
+    }
+
     @Test
     void aJoiningHostIsNotReset() {
         PairMatrix matrix = PairMatrix.of(TimingPresets.responsive());
