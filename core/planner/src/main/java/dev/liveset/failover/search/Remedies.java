@@ -21,11 +21,13 @@ public final class Remedies {
     private final PlannerPool pool;
     private final int target;
     private final PlannerLimits limits;
+    private final FailoverPromise promise;
 
     private Remedies(PlannerPool pool, int target, PlannerLimits limits) {
         this.pool = pool;
         this.target = target;
         this.limits = limits;
+        promise = new Promise(pool, limits).upTo(target);
     }
 
     /**
@@ -45,7 +47,6 @@ public final class Remedies {
 
     private List<Remedy> find() {
         List<Remedy> found = new ArrayList<>();
-        FailoverPromise promise = new Promise(pool, limits).upTo(target);
         if (promise.tolerate() >= target) {
             return found;
         }
@@ -58,7 +59,7 @@ public final class Remedies {
         if (freed != null) {
             found.add(freed);
         }
-        Remedy unprotected = unprotect(promise);
+        Remedy unprotected = unprotect();
         if (unprotected != null) {
             found.add(unprotected);
         }
@@ -74,8 +75,17 @@ public final class Remedies {
         return Math.min(sum, Checks.MAX_AMOUNT / 2);
     }
 
+    /** A new host that a VM may not use takes that VM out of the guarantee, which is no remedy. */
     private boolean holds(PoolChange change) {
-        return new Promise(change.applyTo(pool), limits).upTo(target).tolerate() >= target;
+        FailoverPromise changed = new Promise(change.applyTo(pool), limits).upTo(target);
+        return changed.tolerate() >= target && uncoveredVms(changed) <= uncoveredVms(promise);
+    }
+
+    /** Returns how many VMs can lose all of their hosts within the target. */
+    private long uncoveredVms(FailoverPromise of) {
+        return of.nonAgile().stream()
+                .filter(vm -> vm.hosts().cardinality() <= target)
+                .count();
     }
 
     /**
@@ -120,7 +130,7 @@ public final class Remedies {
         return best;
     }
 
-    private Remedy unprotect(FailoverPromise promise) {
+    private Remedy unprotect() {
         List<Integer> breaking = promise.simultaneous()
                 .counterExample()
                 .or(() -> promise.sequential().counterExample())

@@ -27,6 +27,16 @@ class RemediesTest {
     }
 
     @Test
+    void shouldAdviseNoHostThatTheVmMayNotUse() {
+        PlannerPool alone = PlannerPool.of(new long[] {50}, new long[] {30}, new int[] {0});
+        PlannerPool tied = new PoolChange.SetVm(0, alone.vm(0).allowedOn(0b1)).applyTo(alone);
+
+        assertEquals(
+                List.of(new Remedy.AddHost(30), new Remedy.Unprotect(0)), Remedies.of(alone, 1, PlannerLimits.QUICK));
+        assertEquals(List.of(new Remedy.Unprotect(0)), Remedies.of(tied, 1, PlannerLimits.QUICK));
+    }
+
+    @Test
     void shouldNameNothingWhereNothingIsMissing() {
         PlannerPool pool = PlannerPool.of(new long[] {50, 50}, new long[] {30, 30}, new int[] {0, 1});
         assertEquals(List.of(), Remedies.of(pool, 1, PlannerLimits.QUICK));
