@@ -1,6 +1,7 @@
 package dev.liveset.failover.targets;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.failover.FailoverPlanner;
 import dev.liveset.failover.PlannerHost;
@@ -8,8 +9,11 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.PlannerVm;
 import dev.liveset.failover.SearchingPlanner;
 import dev.liveset.failover.VmPreference;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A VM waits for a host. By memory alone it would start on host 1, whose CPUs the running VM needs after a failure. */
@@ -65,5 +69,55 @@ class OtherHostsTest {
         pool.set(WAITING, pool(2).vm(WAITING).on(3));
 
         assertEquals(0, ONE_FAILURE.tolerated(pool.build(), planner));
+    }
+
+    /** Like {@link #pool}, with 62 small hosts. */
+    private static PlannerPool largePool(int smallVms) {
+        PlannerPool.Builder pool = PlannerPool.builder().resource("cpus");
+        pool.add(PlannerHost.of("full", 1 << 20).with("cpus", 4));
+        pool.add(PlannerHost.of("spare", 8).with("cpus", 4));
+        for (int host = 2; host < 64; host++) {
+            pool.add(PlannerHost.of("h" + host, 1 << 19).with("cpus", 2));
+        }
+        pool.add(PlannerVm.named("running", 1).with("cpus", 4).on(0));
+        pool.add(PlannerVm.named("waiting", 1).with("cpus", 2));
+        for (int vm = 0; vm < smallVms; vm++) {
+            pool.add(PlannerVm.named("vm" + vm, 64).on(2 + vm % 62));
+        }
+        return pool.build();
+    }
+
+    @Test
+    void shouldTryOtherHostsInALargePool() {
+        PlannerPool pool = largePool(2_000);
+        List<VmPreference> wantsSpare = Collections.nCopies(pool.vmCount(), new VmPreference(0b10, 0, -1));
+        assertEquals(1, new Placing(pool, wantsSpare, 1).answerIn(pool, planner).hostOf(WAITING));
+
+        int host = new Placing(pool, wantsSpare, 1, new AdmissionRule(ONE_FAILURE, -1L))
+                .startsIn(pool, new BitSet(), planner)
+                .hostOf(WAITING);
+
+        assertTrue(host >= 2, "host " + host);
+    }
+
+    @Test
+    void shouldSpendFewTriesFirstOnHostsThatNoConfinedVmNeeds() {
+        PlannerPool.Builder builder = largePool(2_000).toBuilder();
+        // The emptiest half of the hosts are the only ones on which some VMs can restart.
+        for (int host = 2; host < 34; host++) {
+            builder.set(host, PlannerHost.of("h" + host, 1 << 20).with("cpus", 2));
+            builder.add(PlannerVm.named("confined" + host, 1).on(0).allowedOn(1L | 1L << host));
+        }
+        PlannerPool pool = builder.set(WAITING, pool(2).vm(WAITING).on(1)).build();
+        List<Integer> tried = new ArrayList<>();
+
+        Optional<PlannerPool> found = OtherHosts.find(pool, new int[] {WAITING}, other -> {
+            tried.add(other.vm(WAITING).host());
+            return false;
+        });
+
+        assertEquals(Optional.empty(), found);
+        assertEquals(8, tried.size());
+        assertTrue(tried.stream().allMatch(host -> host >= 34), tried::toString);
     }
 }
