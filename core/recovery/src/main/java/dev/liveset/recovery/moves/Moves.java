@@ -19,6 +19,9 @@ public final class Moves {
     /** The key of the note on a return that was given up. */
     public static final String GIVEN_UP = "given-up";
 
+    /** The key of the note on the host that a command has named for a start that waits. */
+    public static final String NAMED_HOST = "named-host";
+
     private static final Pattern HOST = Pattern.compile("[1-5]?[0-9]|6[0-3]");
 
     private Moves() {}
@@ -52,6 +55,11 @@ public final class Moves {
     }
 
     public static int home(String note) {
+        return host(note);
+    }
+
+    /** Returns the host in a {@link #NAMED_HOST} note, or -1. */
+    public static int namedHost(String note) {
         return host(note);
     }
 

@@ -14,6 +14,8 @@ import dev.liveset.recovery.table.Resize;
 public enum VmNote {
     /** The destination of a command's move that waits for its turn. */
     TO(Attributes.TO),
+    /** The index of the host that a command has named for a start that waits for its turn. */
+    NAMED_HOST(Moves.NAMED_HOST),
     /** The run whose stop or move an operator has forced. */
     FORCED(PowerCut.FORCED),
     /** The VM's present and next size, while they differ. */

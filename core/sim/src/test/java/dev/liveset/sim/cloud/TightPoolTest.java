@@ -80,9 +80,7 @@ class TightPoolTest {
         loseHost("h4");
         letWebWait();
         pool.run(DELAY.minusSeconds(4));
-        for (String host : List.of("h1", "h2", "h3")) {
-            assertEquals(OptionalInt.of(1), pool.member(host).view().join().failuresTolerated(), host);
-        }
+        assertTolerated(1);
 
         loseHost("h1");
 
@@ -113,5 +111,59 @@ class TightPoolTest {
 
         pool.run(Duration.ofSeconds(20));
         assertTrue(pool.hostOf(id("other")).isPresent());
+    }
+
+    private void assertTolerated(int failures) {
+        for (String host : List.of("h1", "h2", "h3")) {
+            assertEquals(OptionalInt.of(failures), pool.member(host).view().join().failuresTolerated(), host);
+        }
+    }
+
+    private void letWebWaitFor(String host) {
+        operations().admissionControl(false).join().orThrow();
+        startOn("gate", "h1", vm -> vm.startSet("acme").order(1).startDelay(DELAY));
+        operations().add(id("web"), "web", 1024, Map.of()).join().orThrow();
+        operations()
+                .update(id("web"), vm -> vm.startSet("acme").order(2).resource("cpus", 2))
+                .join()
+                .orThrow();
+        var unused = operations().start(id("web"), pool.host(host).id());
+        pool.run(Duration.ofSeconds(20));
+        assertTrue(pool.hostOf(id("web")).isEmpty());
+    }
+
+    @Test
+    void shouldCountAWaitingVmOnItsNamedHost() {
+        startPool(4, 4, 2);
+        letWebWaitFor("h2");
+        assertTolerated(0);
+
+        pool.run(DELAY);
+
+        assertEquals("h2", hostOf("web"));
+        assertTolerated(0);
+    }
+
+    @Test
+    void shouldKeepTheCountIfTheNamedHostIsHarmless() {
+        startPool(4, 4, 2);
+
+        letWebWaitFor("h3");
+
+        assertTolerated(1);
+    }
+
+    @Test
+    void shouldForgetTheNamedHostWithTheStart() {
+        startPool(4, 4, 2);
+        letWebWaitFor("h2");
+
+        operations().stop(id("web")).done().join().orThrow();
+        var unused = operations().start(id("web"));
+        pool.run(Duration.ofSeconds(10));
+
+        assertTolerated(1);
+        pool.run(DELAY);
+        assertEquals("h3", hostOf("web"));
     }
 }
