@@ -8,6 +8,7 @@ import dev.liveset.failover.PlannerPool;
 import dev.liveset.failover.RackTolerance;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Tracks a changing pool. For each proposed change, such as starting a VM, it can check whether the pool would still
@@ -32,7 +33,7 @@ public final class PlannerSession {
 
     private boolean isModelled;
 
-    /** The last change passed to {@link #admit}; {@link #answered} is its verdict. */
+    /** The last change passed to {@link #admit(PoolChange)}; {@link #answered} is its verdict. */
     private PoolChange asked;
 
     private Admission.Verdict answered;
@@ -88,7 +89,18 @@ public final class PlannerSession {
      * do so after the change. The counter-example then names the hosts of a rack, however many they are.
      */
     public Admission admit(PoolChange change) {
-        Admission ofHosts = admitForHosts(change);
+        return withRacks(admitForHosts(change), () -> change.applyTo(pool));
+    }
+
+    /** Like {@link #admit(PoolChange)}, for any number of changes that lead to this pool. */
+    public Admission admit(PlannerPool after) {
+        Admission ofHosts = holdsNow()
+                ? new Promise(after, limits).admission(target)
+                : Admission.without(Admission.Verdict.NO_PROMISE_NOW);
+        return withRacks(ofHosts, () -> after);
+    }
+
+    private Admission withRacks(Admission ofHosts, Supplier<PlannerPool> after) {
         if (target == 0
                 || !ofHosts.isAllowed()
                 || rackTolerance().racks().isEmpty()
@@ -96,7 +108,7 @@ public final class PlannerSession {
             return ofHosts;
         }
         Optional<CounterExample> broken =
-                RackTolerance.of(change.applyTo(pool), limits).counterExample();
+                RackTolerance.of(after.get(), limits).counterExample();
         return broken.isEmpty() ? ofHosts : Admission.refused(Admission.Verdict.BREAKS, broken);
     }
 
@@ -131,7 +143,7 @@ public final class PlannerSession {
         asked = null;
     }
 
-    /** Applies {@code change}, even if {@link #admit} refused it. */
+    /** Applies {@code change}, even if {@link #admit(PoolChange)} refused it. */
     public void apply(PoolChange change) {
         PlannerPool after = change.applyTo(pool);
         model = modelAfter(change);

@@ -38,28 +38,37 @@ public record Targets(int hostFailures, boolean rack, BitSet unfit, int mostAtOn
     }
 
     private int limited(int packed, PlannerPool pool, FailoverPlanner planner) {
-        int planned = Math.min(mostAtOnce, withWaitingVmsPlaced(packed, pool, planner));
+        boolean isKeptElsewhere = startedElsewhere(packed, pool, planner).isPresent();
+        int planned = Math.min(mostAtOnce, isKeptElsewhere ? hostFailures : packed);
         return weakest(pool)
                 .map(loss -> Math.min(planned, loss.lostHosts().size() - 1))
                 .orElse(planned);
+    }
+
+    /** Returns the pool with its waiting VMs started, if only other hosts than those of the packed plan keep the target. */
+    public Optional<PlannerPool> startedElsewhere(PlannerPool pool, FailoverPlanner planner) {
+        boolean isAnyWaiting = IntStream.range(0, pool.vmCount())
+                .mapToObj(pool::vm)
+                .anyMatch(vm -> vm.host() == PlannerVm.NO_HOST && vm.protection() == Protection.PROTECTED);
+        return isAnyWaiting
+                ? startedElsewhere(planner.toleratedHostFailures(pool, hostFailures), pool, planner)
+                : Optional.empty();
     }
 
     /**
      * A VM that waits for its turn will start where it keeps the target, even if the planner packs it elsewhere. One on a
      * lost host will not, because a failover waits for no such search.
      */
-    private int withWaitingVmsPlaced(int packed, PlannerPool pool, FailoverPlanner planner) {
+    private Optional<PlannerPool> startedElsewhere(int packed, PlannerPool pool, FailoverPlanner planner) {
         if (packed >= hostFailures || packed == FailoverPromise.DOES_NOT_FIT || !Spreading.isConstrained(pool)) {
-            return packed;
+            return Optional.empty();
         }
         FailoverPlan plan = planner.plan(pool, new BitSet());
         int[] waiting = Placing.placedBy(plan, pool);
         Predicate<PlannerPool> keepsTarget =
                 other -> planner.toleratedHostFailures(other, hostFailures) == hostFailures;
         boolean isFailover = IntStream.of(waiting).anyMatch(vm -> pool.vm(vm).host() != PlannerVm.NO_HOST);
-        boolean isKeptElsewhere = !isFailover
-                && OtherHosts.find(pool.after(plan), waiting, keepsTarget).isPresent();
-        return isKeptElsewhere ? hostFailures : packed;
+        return isFailover ? Optional.empty() : OtherHosts.find(pool.after(plan), waiting, keepsTarget);
     }
 
     /** Returns the smallest loss that leaves an unfit VM without a host. */

@@ -149,7 +149,9 @@ public final class WhatIfCommand implements Callable<Integer> {
                 progress.end();
                 warn();
                 progress.begin("Planning");
-                FailoverPromise promise = planner.maxHostFailuresToTolerate(pool);
+                WaitingVms waiting = new WaitingVms(poolTarget(), limits);
+                PlannerPool counted = waiting.countedIn(pool);
+                FailoverPromise promise = planner.maxHostFailuresToTolerate(counted);
                 List<ChangeResult> asked = List.of();
                 if (!changes.isEmpty()) {
                     asked = ChangeResult.all(
@@ -161,18 +163,20 @@ public final class WhatIfCommand implements Callable<Integer> {
                     pool = asked.get(asked.size() - 1).pool();
                     say(out, "After " + String.join(", ", changes) + ":");
                     progress.begin("Planning");
-                    promise = planner.maxHostFailuresToTolerate(pool);
+                    counted = waiting.countedIn(pool);
+                    promise = planner.maxHostFailuresToTolerate(counted);
                 }
-                report(pool, promise, planner, asked, progress);
+                report(counted, promise, planner, asked, progress);
+                WaitingVms.sentences(pool, counted).forEach(sentence -> say(out, sentence));
                 tolerated = promise.tolerate();
                 if (failBelow != null
                         && failBelow > 0
                         && tolerated >= failBelow
-                        && !Coverage.coversAny(pool, failBelow, planner)) {
+                        && !Coverage.coversAny(counted, failBelow, planner)) {
                     err.println("The guarantee covers no VM: none is protected and may run on enough other hosts.");
                     refused = true;
                 }
-                if (failOnRack && !survivesRackLoss(planner.rackTolerance(pool))) {
+                if (failOnRack && !survivesRackLoss(planner.rackTolerance(counted))) {
                     err.println("The loss of a rack cannot be tolerated.");
                     refused = true;
                 }
@@ -197,6 +201,14 @@ public final class WhatIfCommand implements Callable<Integer> {
                     + " can be tolerated.");
         }
         return refused || below ? ExitCode.SOFTWARE : ExitCode.OK;
+    }
+
+    /** An inventory has no target. Without an option that implies one, it gets that of a new pool. */
+    private int poolTarget() {
+        if (target != null) {
+            return target;
+        }
+        return failBelow == null ? 1 : Math.max(1, failBelow);
     }
 
     private static boolean survivesRackLoss(RackTolerance racks) {

@@ -345,4 +345,30 @@ class WhatIfCommandTest {
         assertTrue(run(apart, "--json", "-").contains("\"survives\": false, \"broken_by\": \"a\""));
         assertTrue(run(apart, "--change", "add-host h5=16 GiB,rack=c").contains("any one rack: yes"));
     }
+
+    private String tightPool(int cpusOfLastHost) throws IOException {
+        return file("tight.csv", """
+                host,h1,8192,cpus=4
+                host,h2,8192,cpus=4
+                host,h3,8192,cpus=%d
+                vm,big,1024,h1,protected,cpus=4
+                vm,web,1024,,protected,cpus=2
+                """.formatted(cpusOfLastHost));
+    }
+
+    @Test
+    void shouldCountAWaitingVmWhereAPoolWouldStartIt() throws IOException {
+        String report = run(tightPool(2), "--fail-below", "1");
+
+        assertTrue(report.contains("Host failures to tolerate: 1"), report);
+        assertTrue(report.contains("web does not run, and is counted on h3"), report);
+        assertTrue(run(tightPool(1)).contains("Host failures to tolerate: 0"));
+    }
+
+    @Test
+    void shouldJudgeChangesWithAWaitingVmWhereAPoolWouldStartIt() throws IOException {
+        assertTrue(ends(1, tightPool(2), "--change", "start-vm web=h2").contains("refused"));
+        assertTrue(run(tightPool(2), "--change", "start-vm web=h3").contains("can still tolerate 1"));
+        assertTrue(run(tightPool(2), "--change", "add-vm tiny=64 MiB,h1").contains("can still tolerate 1"));
+    }
 }
