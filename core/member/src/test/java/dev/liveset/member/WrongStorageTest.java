@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
+import dev.liveset.HostId;
 import dev.liveset.LivesetException;
 import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
@@ -15,6 +16,7 @@ import dev.liveset.Timings;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.runtime.FileStatefileVdi;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -129,12 +131,18 @@ class WrongStorageTest {
             next.pool(pool).checkTakeover();
             assertOtherPool(next, with(pool.generation(), TimingPresets.balanced()));
             assertOtherPool(next, withHosts(List.of(pool.host(0))));
+            assertOtherPool(next, withHosts(List.of(pool.host(0), pool.host(1), newHost(new UUID(1, 3)))));
+            assertOtherPool(next, withHosts(List.of(newHost(new UUID(1, 0)), pool.host(0), pool.host(1))));
         }
     }
 
     private static void assertOtherPool(Member.Builder next, PoolConfig other) {
         LivesetException refusal = assertThrows(LivesetException.class, next.pool(other)::checkTakeover);
         assertTrue(refusal.getMessage().contains("describe the pool differently"), refusal::getMessage);
+    }
+
+    private static HostConfig newHost(UUID id) {
+        return new HostConfig(HostId.of(id), "h3", List.of(new InetSocketAddress("127.0.0.1", 9)));
     }
 
     private PoolConfig withHosts(List<HostConfig> hosts) {
