@@ -14,6 +14,9 @@ public final class RunningConfigs {
     /** The newest edition with which an agent has started. */
     private PoolConfig newest;
 
+    /** The hosts that the newest edition adds, until an agent of any other host has started with it. */
+    private long newcomers;
+
     private PoolConfig lastGiven;
 
     /** @param later the hosts that are not in the pool yet, which are the last ones in the list */
@@ -36,12 +39,19 @@ public final class RunningConfigs {
             if (newest.slotsWithOtherIds(given) != HostSet.EMPTY) {
                 pool.tally().count("slots that passed to another host");
             }
+            newcomers = isAgreed ? HostSet.EMPTY : newcomersAfter(host, given);
             newest = given;
             pool.diskView().follow(statefile().disk());
         }
         if (changes()) {
             pool.diskView().expectHostsOf(pool.statefileSwap().wasRestored() ? given : newest);
         }
+    }
+
+    private long newcomersAfter(SimHost host, PoolConfig given) {
+        long added = given.countedHosts() & ~newest.countedHosts();
+        long unconfirmed = newcomers | added;
+        return HostSet.contains(unconfirmed, host.index()) ? unconfirmed : HostSet.EMPTY;
     }
 
     private boolean changes() {
@@ -70,9 +80,17 @@ public final class RunningConfigs {
         return inForce().countedHosts();
     }
 
-    /** The hosts of the newest edition. A machine that cannot read the statefile may believe in an older list. */
+    /**
+     * The hosts of the newest edition. A machine that cannot read the statefile may believe in an older list. A new host
+     * may start with an edition that the pool then drops, because no member can switch to it.
+     */
     public long admittedHosts() {
-        return newest.countedHosts();
+        if (newcomers == HostSet.EMPTY) {
+            return newest.countedHosts();
+        }
+        PoolConfig recorded = pool.diskView().newestEdition(first, pool.keys().current());
+        boolean isDropped = recorded.edition().number() < number();
+        return isDropped ? newest.countedHosts() & ~newcomers : newest.countedHosts();
     }
 
     /** How many hosts the pool has now. */
