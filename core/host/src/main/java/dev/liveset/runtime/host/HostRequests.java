@@ -49,6 +49,13 @@ public final class HostRequests {
         runner = effects;
     }
 
+    /** See {@link HostRuntime#doubtConfig}. */
+    void doubtConfig() {
+        if (changes != null) {
+            changes.doubtConfig();
+        }
+    }
+
     /** Only the agent's thread may ask. */
     boolean hasAgentThrown() {
         return runner != null && runner.hasThrown();

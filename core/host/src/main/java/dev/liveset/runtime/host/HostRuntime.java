@@ -70,6 +70,7 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     private final MasterAnswers master;
     private final boolean resumes;
     private boolean started;
+    private boolean isConfigGuessed;
     /** Null until the host has started. */
     private volatile Assembly assembly;
 
@@ -123,6 +124,9 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
             closePorts();
             futures.released();
             return futures.started();
+        }
+        if (isConfigGuessed) {
+            requests.doubtConfig();
         }
         if (spec.keptDisks() != null) {
             disks.keepIn(spec.keptDisks());
@@ -318,6 +322,11 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
         futures.inherit(last);
     }
 
+    /** Says, before the start, that the statefile could not be read when this agent's configuration was chosen. */
+    public synchronized void doubtConfig() {
+        isConfigGuessed = true;
+    }
+
     /** Whether this agent has read the pool's VMs, or has none to read. */
     public boolean knowsVms() {
         return !managesVms() || futures.hasReadTable();
@@ -331,6 +340,15 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     /** Completes when the ports are closed. The state directory stays locked until all hypervisor calls return. */
     public CompletableFuture<HostEnd> ended() {
         return futures.ended();
+    }
+
+    @Override
+    public void awaitEnd() throws InterruptedException {
+        try {
+            var unused = ended().get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("an agent always ends with a result", e);
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.liveset.daemon.config.PoolFile;
 import dev.liveset.daemon.output.HostOutput;
 import dev.liveset.member.Member;
 import dev.liveset.member.MemberState;
+import dev.liveset.runtime.LivesetHost;
 import dev.liveset.runtime.threads.DaemonThreads;
 import dev.liveset.words.ShellWords;
 import java.net.BindException;
@@ -52,15 +53,38 @@ final class JoinWatch {
             if (report(member)) {
                 onJoin.run();
             }
+            restWhileInPool(member);
             return !ended.isDone();
         });
     }
 
+    /** A host leaves its pool only with the end of its agent, so there is nothing to report until then. */
+    private void restWhileInPool(Member member) {
+        if (!hasReportedJoin()) {
+            return;
+        }
+        // The agent is taken first, so that it is no later one than the state describes.
+        LivesetHost agent = member.host();
+        try {
+            if (isInPool(member)) {
+                agent.awaitEnd();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized boolean hasReportedJoin() {
+        return reported == Reported.JOINED;
+    }
+
+    private static boolean isInPool(Member member) {
+        return IN_POOL.contains(member.state()) && !member.live().isEmpty();
+    }
+
     /** Returns whether the host has just joined. */
     private synchronized boolean report(Member member) {
-        if (reported != Reported.JOINED
-                && IN_POOL.contains(member.state())
-                && !member.live().isEmpty()) {
+        if (reported != Reported.JOINED && isInPool(member)) {
             reported = Reported.JOINED;
             hasJoined = true;
             failure = "";
