@@ -107,8 +107,7 @@ public final class PlannerSession {
                 || !rackTolerance().survives()) {
             return ofHosts;
         }
-        Optional<CounterExample> broken =
-                RackTolerance.of(after.get(), limits).counterExample();
+        Optional<CounterExample> broken = RackTolerance.of(after.get(), limits).counterExample();
         return broken.isEmpty() ? ofHosts : Admission.refused(Admission.Verdict.BREAKS, broken);
     }
 

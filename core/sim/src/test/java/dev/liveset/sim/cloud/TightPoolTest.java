@@ -115,7 +115,8 @@ class TightPoolTest {
 
     private void assertTolerated(int failures) {
         for (String host : List.of("h1", "h2", "h3")) {
-            assertEquals(OptionalInt.of(failures), pool.member(host).view().join().failuresTolerated(), host);
+            assertEquals(
+                    OptionalInt.of(failures), pool.member(host).view().join().failuresTolerated(), host);
         }
     }
 
