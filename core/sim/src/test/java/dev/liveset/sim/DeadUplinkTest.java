@@ -39,6 +39,9 @@ class DeadUplinkTest {
     /** The hosts that say nothing about uplinks, as those of an earlier release do. */
     private final Set<String> silent = new HashSet<>();
 
+    /** The hosts whose hypervisor fails every inspection. */
+    private final Set<String> failing = new HashSet<>();
+
     private final Set<String> refusingArrivals = new HashSet<>();
     private final Map<String, VmMobility> mobility = new HashMap<>();
     private final List<String> migrations = new ArrayList<>();
@@ -53,7 +56,10 @@ class DeadUplinkTest {
         }
 
         @Override
-        public Optional<VmDefinition> inspect(VmRecord vm) {
+        public Optional<VmDefinition> inspect(VmRecord vm) throws IOException {
+            if (failing.contains(host.name())) {
+                throw new IOException("the hypervisor does not answer");
+            }
             Map<String, Boolean> uplinks = new HashMap<>();
             for (String network : List.of("red", "blue")) {
                 if (vm.name().contains(network) && !silent.contains(host.name())) {
@@ -391,6 +397,25 @@ class DeadUplinkTest {
         unplugged.clear();
 
         pool.runUntil(() -> hostOf(red).equals("h2"), Duration.ofMinutes(2));
+    }
+
+    @Test
+    void anAlertOutlastsARestartOfTheAgentWhileTheHypervisorIsDown() {
+        start(2);
+        pool.startVm("red", "h1");
+        unplug("h2 red");
+        List<String> raised = alerts();
+        assertEquals(1, raised.size());
+
+        failing.add("h2");
+        pool.play("restart-agent h2 for 0.8");
+        run(180);
+        assertEquals(raised, alerts());
+
+        failing.clear();
+        unplugged.clear();
+        run(70);
+        assertEquals(List.of(), alerts());
     }
 
     @Test

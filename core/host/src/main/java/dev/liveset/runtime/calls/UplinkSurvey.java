@@ -48,6 +48,9 @@ final class UplinkSurvey {
     /** The hypervisor's last answer for each VM. */
     private final Map<VmId, Map<String, Boolean>> answers = new HashMap<>();
 
+    /** The VMs whose last inspection has failed. */
+    private final Set<VmId> unanswered = new HashSet<>();
+
     /** By the networks' ids. Null until the first pass. */
     private Map<String, UplinkHistory> histories;
 
@@ -67,6 +70,7 @@ final class UplinkSurvey {
     }
 
     void onInspected(VmId vm, VmDefinition found) {
+        unanswered.remove(vm);
         if (found.uplinks().isEmpty() && !found.obstacle().isEmpty()) {
             answers.remove(vm); // The obstacle may hide the VM's networks.
         } else {
@@ -77,6 +81,7 @@ final class UplinkSurvey {
     /** Drops the answer for a VM that could not be inspected, because it would keep a repaired uplink down. */
     void forget(VmId vm) {
         answers.remove(vm);
+        unanswered.add(vm);
     }
 
     /** Judges the answers, once the pool's VMs have been inspected. */
@@ -85,6 +90,7 @@ final class UplinkSurvey {
             resume(UplinkNote.of(status.table().hostAttributes(status.host())), now);
         }
         answers.keySet().retainAll(vms);
+        unanswered.retainAll(vms);
         Map<String, Boolean> works = new TreeMap<>();
         for (Map<String, Boolean> uplinks : answers.values()) {
             uplinks.forEach((network, isUp) -> works.merge(network, isUp, Boolean::logicalAnd));
@@ -99,6 +105,9 @@ final class UplinkSurvey {
                 history.onDown(now);
             }
         });
+        if (!unanswered.isEmpty()) {
+            keepUnseenTrouble(names.keySet(), now);
+        }
         histories.entrySet().removeIf(old -> !names.containsKey(old.getKey()) && !isTroubled(old.getValue(), now));
         UplinkNote former = own;
         own = describe(names, now);
@@ -112,6 +121,15 @@ final class UplinkSurvey {
         histories = new HashMap<>();
         stored.states().forEach((id, state) -> histories.put(id, new UplinkHistory(state, now)));
         own = stored;
+    }
+
+    /** A network that no answer names may be one of a VM without an answer, and silence is no sign of a repair. */
+    private void keepUnseenTrouble(Set<String> seen, long now) {
+        own.states().forEach((id, state) -> {
+            if (state != State.UP && !seen.contains(id)) {
+                histories.put(id, new UplinkHistory(state, now));
+            }
+        });
     }
 
     private static boolean isTroubled(UplinkHistory history, long now) {
