@@ -66,6 +66,25 @@ class TemplatesIT extends OperatorStory {
         powerOff(String.join(" ", all));
     }
 
+    /** The record of an earlier release knows as little about the snapshot. */
+    @Test
+    void shouldStartAfterACheckpointWasDeletedFromABaseThatIsOlderThanTheRecord() throws Exception {
+        define("h1", "aged", "");
+        pair.type(
+                "h1",
+                "virsh start aged && virsh checkpoint-create-as aged monday"
+                        + " && virsh snapshot-create-as aged snap --disk-only --no-metadata && liveset vm protect aged");
+        await("the disks are recorded", () -> Files.readString(shared("aged", ".run")).contains("own:"));
+        assertCountsOn("aged");
+
+        pair.type("h1", "virsh checkpoint-delete aged monday");
+        powerOff("aged");
+
+        assertHas(pair.ask("h1", "--wait vm start aged h2").text(), "running on h2");
+        assertCountsOn("aged");
+        powerOff("aged");
+    }
+
     @Test
     void shouldStartAfterOfflineCommits() throws Exception {
         startClones("debian", "merged");

@@ -61,15 +61,25 @@ public final class Templates {
                 : KEY + file;
     }
 
-    /** Returns the marks to record for the VM's own images. An image keeps its mark when a snapshot makes it a base. */
-    public static Map<String, String> ownImages(Stamps stamps, Map<String, String> recorded) {
+    /**
+     * Returns the marks to record for the VM's own images. An image keeps its mark when a snapshot makes it a base.
+     *
+     * @param written the stamps that are about to be recorded
+     */
+    public Map<String, String> ownImages(Map<String, String> recorded, Map<String, String> written) {
         Map<String, String> marks = new TreeMap<>();
         stamps.sharedImages().forEach((image, isTop) -> {
-            if (isTop || recorded.containsKey(OWN_KEY + image)) {
+            if (isTop || recorded.containsKey(OWN_KEY + image) || isBaseWithCheckpoints(image, recorded, written)) {
                 marks.put(OWN_KEY + image, "yes");
             }
         });
         return marks;
+    }
+
+    /** The pool may not have seen the snapshot, but only a guest's own image has checkpoints. A known template is not read. */
+    private boolean isBaseWithCheckpoints(Path file, Map<String, String> recorded, Map<String, String> written) {
+        boolean hasDigest = recorded.containsKey(keyOf(file, written));
+        return !hasDigest && stamps.isStamped(file, written) && Overlays.hasBitmaps(file);
     }
 
     /**
