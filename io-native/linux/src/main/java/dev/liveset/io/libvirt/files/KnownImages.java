@@ -145,6 +145,16 @@ public final class KnownImages {
         return End.of(image).modifiedSeconds() < end.get().modifiedSeconds();
     }
 
+    /** Returns how much later the file was written than the last run has left it; 0 if that is unknown. */
+    long secondsAfterEnd(Path image) {
+        try {
+            Optional<End> end = endOf(image);
+            return end.isEmpty() ? 0 : End.of(image).modifiedSeconds() - end.get().modifiedSeconds();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
     /** Whether the file is smaller than the last run has left it. */
     boolean hasShrunk(Path image) {
         try {
