@@ -13,6 +13,7 @@ import dev.liveset.recovery.settings.UpdateNote;
 import dev.liveset.words.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,9 @@ final class UpdateGuard {
 
     private final Map<UUID, Baseline> baselines = new HashMap<>();
 
+    /** The VMs whose disks failed before their host's turn. Such an error follows the guest, and is no fault of an update. */
+    private final Set<UUID> brokenVms = new HashSet<>();
+
     /** The hosts that an earlier run has begun. Its note has only the number of their faults. */
     private final long inherited;
 
@@ -83,6 +87,7 @@ final class UpdateGuard {
         source = host;
         failedMoves.clear();
         if (!HostSet.contains(inherited, host.index())) {
+            host.seenVms().stream().filter(UpdateGuard::hasLostDisk).forEach(vm -> brokenVms.add(vm.id()));
             baselines.put(
                     host.id(),
                     new Baseline(
@@ -211,7 +216,7 @@ final class UpdateGuard {
             if (vm.unfitHosts().contains(host)) {
                 faults.add(new Fault("fails the start check of", vm.id()));
             }
-            if (vm.hostIndex() == host.index() && isDownFor(vm, Set.of(Problem.Code.VM_DISK_LOST))) {
+            if (vm.hostIndex() == host.index() && hasLostDisk(vm) && !brokenVms.contains(vm.id())) {
                 faults.add(new Fault("cannot reach the disks of", vm.id()));
             }
             if (hasRefused(host, vm)) {
@@ -219,6 +224,10 @@ final class UpdateGuard {
             }
         }
         return faults;
+    }
+
+    private static boolean hasLostDisk(SeenVm vm) {
+        return isDownFor(vm, Set.of(Problem.Code.VM_DISK_LOST));
     }
 
     private static boolean hasProblem(SeenHost host, Problem.Code code, SeenPool view) {

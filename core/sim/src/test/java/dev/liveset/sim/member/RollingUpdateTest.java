@@ -95,6 +95,23 @@ class RollingUpdateTest implements Patcher {
     }
 
     @Test
+    void shouldNotBlameAnUpdatedHostForTheErrorsThatAGuestBringsAlong() {
+        during.put("patch h1", () -> facts.add("broken db"));
+
+        assertEnds(Outcome.DONE, update().run());
+    }
+
+    @Test
+    void shouldResumeOnceAGuestWhoseDiskFailsItsMigrationWasRestarted() {
+        during.put("patch h1", () -> facts.addAll(List.of("broken db", "immobile db")));
+        assertStops(update(), "have not left h2");
+
+        pool.runUntil(() -> pool.bootsOf(db) == 2, Duration.ofMinutes(3));
+
+        assertEnds(Outcome.DONE, update().run());
+    }
+
+    @Test
     void shouldDoNoNeedlessWorkAndLeaveAHostInMaintenanceAlone() throws Exception {
         facts.addAll(List.of("current h1", "stays-up h2"));
         pool.member("h1").enterMaintenance(id("h3")).join();
@@ -642,7 +659,13 @@ class RollingUpdateTest implements Patcher {
         @Override
         public Collection<VmSight> look() throws Exception {
             VmState state = facts.contains("paused") ? VmState.PAUSED : VmState.RUNNING;
-            return running().stream().map(vm -> new VmSight(vm, state, "")).toList();
+            return running().stream()
+                    .map(vm -> new VmSight(vm, state, "", 0, diskError(vm)))
+                    .toList();
+        }
+
+        private VmSight.DiskError diskError(VmId vm) {
+            return facts.contains("broken db") && vm.uuid().equals(db) ? VmSight.DiskError.LOST : VmSight.DiskError.NONE;
         }
 
         @Override
@@ -651,6 +674,7 @@ class RollingUpdateTest implements Patcher {
                 throw new VmNotStartedException("its image is gone");
             }
             host.hypervisor().start(vm, permit);
+            facts.remove("broken " + vm.name());
         }
 
         @Override
@@ -665,6 +689,9 @@ class RollingUpdateTest implements Patcher {
         public boolean shutDown(VmStop order, Duration timeout) throws Exception {
             return !facts.contains("deaf") && Hypervisor.super.shutDown(order, timeout);
         }
+
+        @Override
+        public void checkDisks(VmRecord vm) {}
 
         @Override
         public boolean movesRunningVms() {
