@@ -183,16 +183,96 @@ class DiskErrorsIT extends OperatorStory {
     }
 
     @Test
-    void shouldRestartAGuestWithLastingErrorsThatAnOperatorMigrates() throws Exception {
-        guests.add("broken");
-        serveWithOneFailure("broken", "write_aio"); // The guest gives up before its first count.
-        startOnNbd("broken", "h1", xml -> xml);
-        await("an alert", () -> order("status").contains("broken is not working"));
+    void shouldRestartAGuestThatThePoolMigratesBeforeTheAlert() throws Exception {
+        failFirstWrite("early", "h1");
 
-        String answer = pair.ask("h1", "--wait vm migrate broken h2").text();
+        await("the guest has left", () -> pair.ask("h1", "--wait vm migrate early h2").code() == 0);
 
-        assertTrue(within(RESTART, () -> boots("broken") > 0), () -> answer + "\n" + order("status"));
-        assertHas(order("--all why broken"), "its guest gets I/O errors");
+        assertTrue(within(RESTART.multipliedBy(2), () -> boots("early") > 0), () -> order("status"));
+    }
+
+    @Test
+    void shouldRestartAGuestThatVirshMigrates() throws Exception {
+        failFirstWrite("carried", "h1");
+        order("vm set carried protection=none");
+        awaitMark("carried");
+
+        pair.type("h1", migrationByHand("carried"));
+
+        await("an alert", () -> order("status").contains("carried is not working: its disk fails on h2"));
+        order("vm set carried protection=restart");
+        await("the guest writes", () -> boots("carried") > 0);
+        assertCountsOn("carried");
+    }
+
+    @Test
+    void shouldAbortAMigrationDuringWhichAnErrorBegins() throws Exception {
+        pair.type("h1", "head -c 14M /dev/urandom >images/ballast");
+        String ballast = "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'><arg value='-device'/>"
+                + "<arg value='loader,file=%s/ballast,addr=0x180000,force-raw=on'/></commandline></domain>";
+        onNbd("late", "h1", WitnessGuest.bootSector(), xml -> xml.replace("</domain>", ballast.formatted(pair.images())));
+        order("vm set late protection=none");
+        pair.type("h1", migrationByHand("late") + " --bandwidth 1 >migration.out 2>&1 &");
+        await("the migration runs", () -> pair.type("h1", "virsh domjobinfo late").contains("Memory processed"));
+
+        endServer("late");
+        awaitMark("late");
+
+        assertHas(pair.type("h1", "cat migration.out"), "aborted");
+        assertTrue(pair.machines.runs("h1", "late"));
+    }
+
+    @Test
+    void shouldEmptyAHostWhoseGuestsHaveLastingErrors() throws Exception {
+        failFirstWrite("spare", "h2");
+        order("vm set spare protection=none");
+        onFile("vital", "h2");
+        pair.replaceMount("h2");
+        await("an alert", () -> order("status").contains("vital is not working"));
+
+        assertHas(pair.type("h1", "liveset host maintenance h2"), "h2 is in maintenance");
+
+        assertRestartsOnce("vital");
+        await("an alert", () -> order("status").contains("spare is not working: its disk fails on h1"));
+        order("--wait --force vm restart spare");
+        assertCountsOn("spare");
+        order("--wait host on h2");
+    }
+
+    @Test
+    void shouldFollowAFullDiskThroughAMigration() throws Exception {
+        pair.type("h1", "for vm in nbd/held nbd/told; do mkdir -p $vm && mount -t tmpfs -o size=30m none $vm; done");
+        onNbd("held", "h1", WitnessGuest.bootSector(), xml -> xml);
+        onNbd("told", "h1", WitnessGuest.bootSector(), xml -> xml.replace("cache=", "error_policy='report' cache="));
+        pair.attempt("h1", "for vm in held told; do head -c 30M /dev/zero >nbd/$vm/filler; done");
+        awaitMark("told");
+        await("an alert", () -> order("status").contains("held is not working: its storage is full"));
+
+        pair.type("h1", migrationByHand("told"));
+        order("--wait vm migrate held h2");
+
+        await("both alerts", () -> order("status").split("its storage is full", -1).length == 3);
+        pair.type("h1", "rm nbd/held/filler");
+        assertCountsOn("held");
+        assertEquals(1, boots("held"));
+        assertHas(order("status"), "told is not working: its storage is full");
+        assertTrue(pair.machines.runs("h2", "told"));
+    }
+
+    private String migrationByHand(String vm) {
+        return "virsh migrate --live --p2p --tunnelled --undefinesource " + vm + " " + pair.machines.uri("h2");
+    }
+
+    private void awaitMark(String vm) throws Exception {
+        await("the domain is marked", () -> pair.type("h1", "virsh dumpxml " + vm).contains("urn:liveset:io"));
+    }
+
+    /** The guest gives up before its first count. */
+    private void failFirstWrite(String vm, String host) throws Exception {
+        guests.add(vm);
+        serveWithOneFailure(vm, "write_aio");
+        startOnNbd(vm, host, xml -> xml);
+        awaitFailedRequest(host, vm);
     }
 
     /** Unlike other disks, it also counts the failures for which QEMU pauses the guest. */

@@ -4,7 +4,10 @@ import dev.liveset.io.libvirt.binding.DiskCounters;
 import dev.liveset.io.libvirt.binding.DiskCounters.Requests;
 import dev.liveset.recovery.VmSight.DiskError;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether one disk fails for its guest. A guest may give up after a single error, as a file system does that
@@ -14,10 +17,15 @@ import java.util.Set;
 final class DiskHealth {
     static final long LASTING_NANOS = 5_000_000_000L;
 
+    private static final String FULL = "FULL";
+
     /** The last error that libvirt has reported since the previous counters. */
     record Heard(long nanos, boolean isFull) {}
 
-    /** A cache can serve reads and writes of a lost disk, so a failed write or flush needs a success of its own kind. */
+    /**
+     * A cache can serve reads and writes of a lost disk, so a failed write or flush needs a success of its own kind. Other
+     * hosts read these names; see {@link #lastingError}.
+     */
     private enum Proof {
         ANY_REQUEST,
         WRITE,
@@ -52,6 +60,29 @@ final class DiskHealth {
             disk.sinceNanos = nowNanos;
         }
         return disk;
+    }
+
+    /** Takes over the {@link #lastingError} of the guest's former host, unless this QEMU has served such requests. */
+    void inherit(String error, DiskCounters now, long nowNanos) {
+        List<String> words = List.of(error.split(",", -1));
+        Set<Proof> open = EnumSet.allOf(Proof.class);
+        open.removeIf(proof -> !words.contains(proof.name()));
+        open.removeAll(proofs(now.done()));
+        if (open.isEmpty()) {
+            return;
+        }
+        missing.addAll(open);
+        sinceNanos = nowNanos - LASTING_NANOS;
+        isFull = words.contains(FULL);
+    }
+
+    /** Describes an error that lasts, for {@link #inherit}. */
+    Optional<String> lastingError(long nowNanos) {
+        if (error(nowNanos) == DiskError.NONE) {
+            return Optional.empty();
+        }
+        String proofs = missing.stream().map(Proof::name).collect(Collectors.joining(","));
+        return Optional.of(isFull ? proofs + "," + FULL : proofs);
     }
 
     /** @param heard null if libvirt has reported nothing */

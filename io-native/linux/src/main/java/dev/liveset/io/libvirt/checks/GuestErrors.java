@@ -23,6 +23,9 @@ import java.util.function.Supplier;
  * Follows the I/O errors that guests get, from any type of disk. libvirt's event says when to look, and QEMU's counters
  * say whether the errors last. QEMU is asked only about a guest that has errors, and once about each guest when it
  * comes, or after events may have been lost. The public methods never block.
+ *
+ * <p>After a migration, QEMU counts from zero, and a guest that has given up on its disk causes no further error. So the
+ * domain carries a mark of its lasting errors.
  */
 public final class GuestErrors {
     static final long INTERVAL_NANOS = 2_000_000_000L;
@@ -42,6 +45,12 @@ public final class GuestErrors {
 
         /** See {@link DiskCounters#beginRead}. */
         void beginRead(VmId vm, DiskCounters disk) throws IOException, InterruptedException;
+
+        /** Returns the lasting errors with which the domain is marked, by the aliases of its disks. */
+        Map<String, String> mark(VmId vm) throws IOException, InterruptedException;
+
+        /** Replaces the {@link #mark}, unless the domain is migrating. That migration has the old mark, so it is aborted. */
+        void replaceMark(VmId vm, Map<String, String> errors) throws IOException, InterruptedException;
     }
 
     /** A guest that has had errors, or may have had some. */
@@ -50,6 +59,9 @@ public final class GuestErrors {
         final Map<String, Heard> heard = new HashMap<>();
         /** By libvirt's name for the disk. */
         final Map<String, DiskHealth> disks = new HashMap<>();
+
+        /** The domain's mark at the last question. */
+        Map<String, String> mark = Map.of();
 
         boolean mayHaveMissedErrors;
         boolean wasPausedByError;
@@ -64,6 +76,7 @@ public final class GuestErrors {
         void awaitAdoption(long nowNanos) {
             heard.clear();
             disks.clear();
+            mark = Map.of();
             mayHaveMissedErrors = true;
             dueNanos = nowNanos + RETRY_NANOS;
         }
@@ -72,6 +85,7 @@ public final class GuestErrors {
             return mayHaveMissedErrors
                     || wasPausedByError
                     || !heard.isEmpty()
+                    || !mark.isEmpty()
                     || disks.values().stream().anyMatch(DiskHealth::isFailing);
         }
     }
@@ -153,6 +167,16 @@ public final class GuestErrors {
         return worst;
     }
 
+    /** Whether a running guest has an error that a migration would lose. That ends when the error passes or is marked. */
+    public synchronized boolean hasUnmarkedError(VmId vm) {
+        Guest guest = guests.get(vm);
+        if (guest == null || !running.contains(vm)) {
+            return false;
+        }
+        return guest.disks.entrySet().stream()
+                .anyMatch(disk -> disk.getValue().isFailing() && !guest.mark.containsKey(disk.getKey()));
+    }
+
     private Guest guest(VmId vm) {
         return guests.computeIfAbsent(vm, any -> new Guest(clock.getAsLong()));
     }
@@ -188,14 +212,19 @@ public final class GuestErrors {
             long pauseNanos = RETRY_NANOS;
             try {
                 Map<String, DiskCounters> counters = source.counters(vm);
+                Map<String, String> mark = source.mark(vm);
                 Optional<Map<String, Requests>> stored = settled.read(vm);
-                Map<String, Requests> after = judge(vm, guest, counters, heard, stored, askedSession);
+                Map<String, Requests> after = judge(vm, guest, counters, heard, stored, mark, askedSession);
                 pauseNanos = INTERVAL_NANOS;
                 if (!stored.equals(Optional.of(after))) {
                     settled.write(vm, after);
                 }
                 for (String alias : wantingReads(guest)) {
                     source.beginRead(vm, counters.get(alias));
+                }
+                Map<String, String> lasting = lastingErrors(guest);
+                if (!lasting.equals(mark)) {
+                    source.replaceMark(vm, lasting);
                 }
             } catch (IOException e) {
                 // The last verdict stands until the next question.
@@ -218,7 +247,9 @@ public final class GuestErrors {
             Map<String, DiskCounters> counters,
             Map<String, Heard> heard,
             Optional<Map<String, Requests>> stored,
+            Map<String, String> mark,
             long askedSession) {
+        guest.mark = mark;
         heard.forEach(guest.heard::remove); // A later error stays for the next question.
         guest.mayHaveMissedErrors &= askedSession != session;
         guest.disks.keySet().retainAll(counters.keySet());
@@ -228,11 +259,14 @@ public final class GuestErrors {
                 .orElse(null);
         counters.forEach((alias, now) -> {
             boolean hasUnknownPast = stored.isEmpty() && !heard.containsKey(now.node());
-            DiskHealth disk = guest.disks.computeIfAbsent(
-                    alias,
-                    any -> hasUnknownPast
-                            ? DiskHealth.atFirstSight(now, clock.getAsLong())
-                            : new DiskHealth(stored.orElse(Map.of()).getOrDefault(alias, Requests.NONE)));
+            DiskHealth disk = guest.disks.get(alias);
+            if (disk == null) {
+                disk = hasUnknownPast
+                        ? DiskHealth.atFirstSight(now, clock.getAsLong())
+                        : new DiskHealth(stored.orElse(Map.of()).getOrDefault(alias, Requests.NONE));
+                disk.inherit(mark.getOrDefault(alias, ""), now, clock.getAsLong());
+                guest.disks.put(alias, disk);
+            }
             // A block job puts a node of its own on top, which only the event names.
             Heard ofDisk = heard.getOrDefault(now.node(), disk.showsNewFailures(now) ? last : null);
             if (guest.wasPausedByError && ofDisk == null) {
@@ -245,6 +279,13 @@ public final class GuestErrors {
         });
         guest.wasPausedByError &= !running.contains(vm);
         return settledNow;
+    }
+
+    private synchronized Map<String, String> lastingErrors(Guest guest) {
+        Map<String, String> errors = new HashMap<>();
+        guest.disks.forEach(
+                (alias, disk) -> disk.lastingError(clock.getAsLong()).ifPresent(error -> errors.put(alias, error)));
+        return errors;
     }
 
     private synchronized List<String> wantingReads(Guest guest) {

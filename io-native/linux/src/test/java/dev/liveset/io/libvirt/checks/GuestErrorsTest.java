@@ -1,6 +1,8 @@
 package dev.liveset.io.libvirt.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.DiskCounters;
@@ -41,7 +43,18 @@ class GuestErrorsTest implements GuestErrors.Qemu {
     private boolean isPaused;
     private boolean refuses;
     private boolean isDead;
+    private Map<String, String> mark = Map.of();
     private GuestErrors errors;
+
+    @Override
+    public Map<String, String> mark(VmId vm) {
+        return mark;
+    }
+
+    @Override
+    public void replaceMark(VmId vm, Map<String, String> lasting) {
+        mark = lasting;
+    }
 
     @Override
     public void beginRead(VmId vm, DiskCounters disk) {
@@ -100,6 +113,74 @@ class GuestErrorsTest implements GuestErrors.Qemu {
     private void fail(int kind) {
         failUnheard(kind);
         errors.onError(VM, NODE, false, 0);
+    }
+
+    /** Only the mark goes along. */
+    private void migrate() {
+        errors.onLook(Set.of(), Set.of(), session);
+        done = new long[3];
+        failed = new long[3];
+        isDead = false;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {READ, WRITE, FLUSH})
+    void shouldKeepALastingErrorAcrossMigrationsUntilTheGuestRecovers(int kind) {
+        isDead = true;
+        fail(kind);
+        pass(10);
+
+        migrate();
+        assertEquals(DiskError.LOST, pass(100));
+        startAgent();
+        assertEquals(DiskError.LOST, pass(100));
+        migrate();
+        assertEquals(DiskError.LOST, pass(100));
+
+        serve(kind);
+        assertEquals(DiskError.NONE, pass(3));
+        migrate();
+        assertEquals(DiskError.NONE, pass(100));
+    }
+
+    @Test
+    void shouldKeepAFullDiskAcrossAMigration() {
+        failUnheard(WRITE);
+        errors.onError(VM, NODE, true, 0);
+        pass(10);
+
+        migrate();
+
+        assertEquals(DiskError.FULL, pass(100));
+    }
+
+    @Test
+    void shouldSpareAGuestThatRecoversOnArrivalAndThenIdles() {
+        fail(WRITE);
+        pass(10);
+
+        migrate();
+        serve(WRITE);
+
+        assertEquals(DiskError.NONE, pass(100));
+        assertEquals(Map.of(), mark);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldHoldAMigrationBackOnlyUntilAnErrorPassesOrIsMarked(boolean passes) {
+        assertFalse(errors.hasUnmarkedError(VM));
+        fail(WRITE);
+        pass(1);
+        assertTrue(errors.hasUnmarkedError(VM));
+
+        if (passes) {
+            serve(WRITE);
+        }
+        pass(10);
+
+        assertFalse(errors.hasUnmarkedError(VM));
+        assertEquals(passes, mark.isEmpty());
     }
 
     @Test
