@@ -186,7 +186,9 @@ class DiskErrorsIT extends OperatorStory {
     void shouldRestartAGuestThatThePoolMigratesBeforeTheAlert() throws Exception {
         failFirstWrite("early", "h1");
 
-        await("the guest has left", () -> pair.ask("h1", "--wait vm migrate early h2").code() == 0);
+        await(
+                "the guest has left",
+                () -> pair.ask("h1", "--wait vm migrate early h2").code() == 0);
 
         assertTrue(within(RESTART.multipliedBy(2), () -> boots("early") > 0), () -> order("status"));
     }
@@ -210,10 +212,16 @@ class DiskErrorsIT extends OperatorStory {
         pair.type("h1", "head -c 14M /dev/urandom >images/ballast");
         String ballast = "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'><arg value='-device'/>"
                 + "<arg value='loader,file=%s/ballast,addr=0x180000,force-raw=on'/></commandline></domain>";
-        onNbd("late", "h1", WitnessGuest.bootSector(), xml -> xml.replace("</domain>", ballast.formatted(pair.images())));
+        onNbd(
+                "late",
+                "h1",
+                WitnessGuest.bootSector(),
+                xml -> xml.replace("</domain>", ballast.formatted(pair.images())));
         order("vm set late protection=none");
         pair.type("h1", migrationByHand("late") + " --bandwidth 1 >migration.out 2>&1 &");
-        await("the migration runs", () -> pair.type("h1", "virsh domjobinfo late").contains("Memory processed"));
+        await(
+                "the migration runs",
+                () -> pair.type("h1", "virsh domjobinfo late").contains("Memory processed"));
 
         endServer("late");
         awaitMark("late");
@@ -264,7 +272,9 @@ class DiskErrorsIT extends OperatorStory {
     }
 
     private void awaitMark(String vm) throws Exception {
-        await("the domain is marked", () -> pair.type("h1", "virsh dumpxml " + vm).contains("urn:liveset:io"));
+        await(
+                "the domain is marked",
+                () -> pair.type("h1", "virsh dumpxml " + vm).contains("urn:liveset:io"));
     }
 
     /** The guest gives up before its first count. */

@@ -74,7 +74,9 @@ class TemplatesIT extends OperatorStory {
                 "h1",
                 "virsh start aged && virsh checkpoint-create-as aged monday"
                         + " && virsh snapshot-create-as aged snap --disk-only --no-metadata && liveset vm protect aged");
-        await("the disks are recorded", () -> Files.readString(shared("aged", ".run")).contains("own:"));
+        await(
+                "the disks are recorded",
+                () -> Files.readString(shared("aged", ".run")).contains("own:"));
         assertCountsOn("aged");
 
         pair.type("h1", "virsh checkpoint-delete aged monday");

@@ -665,7 +665,9 @@ class RollingUpdateTest implements Patcher {
         }
 
         private VmSight.DiskError diskError(VmId vm) {
-            return facts.contains("broken db") && vm.uuid().equals(db) ? VmSight.DiskError.LOST : VmSight.DiskError.NONE;
+            return facts.contains("broken db") && vm.uuid().equals(db)
+                    ? VmSight.DiskError.LOST
+                    : VmSight.DiskError.NONE;
         }
 
         @Override

@@ -149,7 +149,9 @@ public final class KnownImages {
     long secondsAfterEnd(Path image) {
         try {
             Optional<End> end = endOf(image);
-            return end.isEmpty() ? 0 : End.of(image).modifiedSeconds() - end.get().modifiedSeconds();
+            return end.isEmpty()
+                    ? 0
+                    : End.of(image).modifiedSeconds() - end.get().modifiedSeconds();
         } catch (IOException e) {
             return 0;
         }
