@@ -107,6 +107,7 @@ class RollingUpdateTest implements Patcher {
         assertStops(update(), "have not left h2");
 
         pool.runUntil(() -> pool.bootsOf(db) == 2, Duration.ofMinutes(3));
+        facts.remove("immobile db");
 
         assertEnds(Outcome.DONE, update().run());
     }
