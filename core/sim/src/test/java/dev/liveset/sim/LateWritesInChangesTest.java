@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host that is added or removed forms no second liveset when late writes hide members that have lost the storage. */
@@ -65,6 +66,31 @@ class LateWritesInChangesTest {
         assertTrue(report.story().stream().anyMatch(line -> line.contains("a host was removed from the pool")));
     }
 
+    /** The storage returns while h1 starts with the edition that it remembers, in which it would not wait for h2. */
+    @ParameterizedTest
+    @CsvSource({"xenserver, fail-storage", "xenserver, hang-storage", "majority, fail-storage", "majority, hang-storage"})
+    void shouldNotStartWithARemovalThatALateWriteHasUndone(String policy, String fault) {
+        RunReport report = play(2, policy, """
+                20 switch-off h2
+                30 late-goodbye h1 for 55
+                30 reboot h1
+                65 remove-host h2
+                71 split 10 for 80
+                71 FAULT h1 for 61
+                86 power-on h2
+                130 hang-storage h2 for 30
+                220 expect-online 11
+                """.replace("FAULT", fault));
+        assertTrue(report.story().stream().anyMatch(line -> line.matches(".*h2 +STARTED, liveset 01.*")));
+    }
+
+    /** The removed host forms alone, and its next changes use the numbers of the lost editions again. */
+    @Test
+    void shouldFollowTheStatefileToAnotherEditionWithTheSameNumber() {
+        RunReport report = new ScheduleRunner(LateWritesInChanges.schedule(143007448), true).run();
+        assertNull(report.violation(), () -> String.join("\n", report.story()));
+    }
+
     @Test
     void shouldOutlastAnOutageAfterRebootsIfTheRemovalIsOld() {
         play(3, """
@@ -94,7 +120,11 @@ class LateWritesInChangesTest {
     }
 
     private static RunReport play(int hosts, String timeline) {
-        Map<String, String> setup = Map.of("hosts", String.valueOf(hosts), "vms", "1");
+        return play(hosts, "xenserver", timeline);
+    }
+
+    private static RunReport play(int hosts, String policy, String timeline) {
+        Map<String, String> setup = Map.of("hosts", String.valueOf(hosts), "vms", "1", "policy", policy);
         RunReport report =
                 Scenario.of(setup, timeline.lines().toList(), key -> key).get(0).play();
         assertNull(report.violation(), () -> String.join("\n", report.story()));

@@ -1,9 +1,11 @@
 package dev.liveset.codec.formats;
 
+import dev.liveset.PoolConfig;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.bytes.CheckedMemory;
 import dev.liveset.codec.section.ConfigRecordCodec;
 import dev.liveset.codec.section.GlobalSectionLayout;
+import dev.liveset.codec.section.PoolConfigText;
 import dev.liveset.statefile.sections.ConfigRecord;
 
 /**
@@ -33,6 +35,16 @@ public final class ConfigRecordFile {
             page.putBytes(0, bytes, 0, SECTION);
             return codec().decode(page, 0);
         }
+    }
+
+    /** Compares all that a record stores. A number can be used again after late writes have undone its edition. */
+    public static boolean isSameEdition(PoolConfig one, PoolConfig other) {
+        long number = one.edition().number();
+        if (number != other.edition().number()) {
+            return false;
+        }
+        // The first edition is in no record: each host has it from its own settings.
+        return number == 0 || PoolConfigText.of(one).equals(PoolConfigText.of(other));
     }
 
     private static ConfigRecordCodec codec() {

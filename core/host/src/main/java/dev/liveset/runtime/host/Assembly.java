@@ -243,6 +243,9 @@ final class Assembly {
                     queue::put,
                     scheduler == null && !spec.livesetOnly(),
                     scheduler != null);
+            if (spec.poolIsGuessed()) {
+                changes.doubtEdition();
+            }
             effects.runChangesWith(changes);
             store.talkOfPool(changes);
         }

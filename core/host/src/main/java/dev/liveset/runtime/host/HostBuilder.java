@@ -95,6 +95,7 @@ public final class HostBuilder extends LivesetHost.Builder {
     private int maxVms = 1000;
     private boolean acceptsUnarmed;
     private boolean letIn;
+    private boolean poolIsGuessed;
     private boolean asksForMaster = true;
     private VmDeadlines vmDeadlines = VmDeadlines.USUAL;
     private int hypervisorCalls = 16;
@@ -352,6 +353,12 @@ public final class HostBuilder extends LivesetHost.Builder {
         return this;
     }
 
+    /** Says that the configuration is only the last one known. A new incarnation then needs the statefile to show it. */
+    public HostBuilder poolIsGuessed(boolean isGuessed) {
+        poolIsGuessed = isGuessed;
+        return this;
+    }
+
     /** Sets a receiver for what {@link Hypervisor#attach} gets, even on a host that has a scheduler. It must not block. */
     public HostBuilder onPoolLink(Consumer<PoolLink> receiver) {
         onPoolLink = Objects.requireNonNull(receiver, "receiver");
@@ -505,6 +512,7 @@ public final class HostBuilder extends LivesetHost.Builder {
                 maxVms,
                 acceptsUnarmed,
                 letIn,
+                poolIsGuessed,
                 asksForMaster,
                 vmDeadlines,
                 hypervisorCalls,

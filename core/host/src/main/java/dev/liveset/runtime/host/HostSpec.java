@@ -74,6 +74,7 @@ record HostSpec(
         int maxVms,
         boolean acceptsUnarmed,
         boolean letIn,
+        boolean poolIsGuessed,
         boolean asksForMaster,
         VmDeadlines vmDeadlines,
         int hypervisorCalls,
