@@ -68,7 +68,8 @@ class LateWritesInChangesTest {
 
     /** The storage returns while h1 starts with the edition that it remembers, in which it would not wait for h2. */
     @ParameterizedTest
-    @CsvSource({"xenserver, fail-storage", "xenserver, hang-storage", "majority, fail-storage", "majority, hang-storage"})
+    @CsvSource({"xenserver, fail-storage", "xenserver, hang-storage", "majority, fail-storage", "majority, hang-storage"
+    })
     void shouldNotStartWithARemovalThatALateWriteHasUndone(String policy, String fault) {
         RunReport report = play(2, policy, """
                 20 switch-off h2
