@@ -70,7 +70,6 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     private final MasterAnswers master;
     private final boolean resumes;
     private boolean started;
-    private boolean isConfigGuessed;
     /** Null until the host has started. */
     private volatile Assembly assembly;
 
@@ -124,9 +123,6 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
             closePorts();
             futures.released();
             return futures.started();
-        }
-        if (isConfigGuessed) {
-            requests.doubtConfig();
         }
         if (spec.keptDisks() != null) {
             disks.keepIn(spec.keptDisks());
@@ -320,11 +316,6 @@ public final class HostRuntime extends LivesetHost implements AutoCloseable {
     /** Makes {@link #status} show the VMs of this status, if it is not null, until the agent has read them itself. */
     public void inherit(PoolStatus last) {
         futures.inherit(last);
-    }
-
-    /** Says, before the start, that the statefile could not be read when this agent's configuration was chosen. */
-    public synchronized void doubtConfig() {
-        isConfigGuessed = true;
     }
 
     /** Whether this agent has read the pool's VMs, or has none to read. */
