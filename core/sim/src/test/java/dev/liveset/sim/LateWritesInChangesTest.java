@@ -85,6 +85,40 @@ class LateWritesInChangesTest {
         assertTrue(report.story().stream().anyMatch(line -> line.matches(".*h2 +STARTED, liveset 01.*")));
     }
 
+    /** One late goodbye hides the removal, so h2 forms. The next one restores it, before h1 boots. */
+    @ParameterizedTest
+    @CsvSource({"xenserver, 131", "majority, 131", "xenserver, 900", "majority, 900"})
+    void shouldWaitForARemovedHostThatHasFormedBetweenTwoLateWrites(String policy, int outage) {
+        RunReport report = play(2, policy, """
+                20 switch-off h2
+                30 late-goodbye h1 for 55
+                30 reboot h1
+                65 remove-host h2
+                70 late-goodbye h1 for 45
+                70 switch-off h1
+                86 power-on h2
+                %d split 10 for 100
+                %d hang-storage h2 for 40
+                %d power-on h1
+                %d expect-online 11
+                """.formatted(outage - 1, outage, outage + 1, outage + 200));
+        assertTrue(report.story().stream().anyMatch(line -> line.matches(".*h2 +STARTED, liveset 01.*")));
+    }
+
+    @Test
+    void shouldKeepTheRemovalOfAHostThatHasDiedAsTheOnlyMember() {
+        RunReport report = play(2, """
+                20 switch-off h1
+                40 lose-host h2
+                50 power-on h1
+                70 confirm-dead h2
+                100 remove-host h2
+                130 reset h1
+                160 expect-online 10
+                """);
+        assertTrue(report.story().stream().anyMatch(line -> line.matches("\\s*13\\d\\..*h1 +STARTED, liveset 10.*")));
+    }
+
     /** The removed host forms alone, and its next changes use the numbers of the lost editions again. */
     @Test
     void shouldFollowTheStatefileToAnotherEditionWithTheSameNumber() {

@@ -46,6 +46,9 @@ public final class PoolEditions {
     /** Hosts whose last section is of a release that knows no labels. */
     private long withoutLabels;
 
+    /** Removed hosts that have formed a liveset while a late write hid their removal. */
+    private long removedMembers;
+
     private PoolEditions(PoolConfig given) {
         this.given = given;
     }
@@ -63,6 +66,7 @@ public final class PoolEditions {
             vdi.read(SECTION, memory.buffer(SECTION, hasArea ? Geometry.AREA : Geometry.AREA - SECTION));
             ConfigRecordCodec codec = new ConfigRecordCodec(keys.seal());
             found.forwardingAddress = forwardingAddress(codec, memory, given);
+            UndoneRemovals removals = new UndoneRemovals();
             for (int host = 0; host < HostSet.MAX_HOSTS && given.mode() == PoolConfig.Mode.STRICT; host++) {
                 int section = HostSectionLayout.offset(host);
                 int trailer = section + HostSectionLayout.TRAILER;
@@ -80,7 +84,9 @@ public final class PoolEditions {
                 found.sequences[host] = memory.getLong(trailer + TrailerLayout.SEQUENCE);
                 found.marks[host] = memory.getInt(section, HostSectionLayout.DISK_MARK);
                 found.held[host] = ours ? word.held() : incarnation == 0 ? null : given;
+                removals.add(host, ours ? word.held() : null, memory);
             }
+            found.removedMembers = removals.members();
         }
         return found;
     }
@@ -276,7 +282,9 @@ public final class PoolEditions {
 
     private PoolConfig newest(PoolConfig[] ofHosts, long living) {
         // A host that is still starting may have been given an outdated configuration.
-        long online = living & members;
+        long writing = living & members;
+        // A removed member may be running without the statefile.
+        long online = writing == HostSet.EMPTY ? removedMembers : writing;
         PoolConfig newest = forwardingAddress;
         for (int host = 0; host < HostSet.MAX_HOSTS; host++) {
             PoolConfig one = ofHosts[host];

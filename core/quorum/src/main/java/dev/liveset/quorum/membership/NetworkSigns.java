@@ -1,5 +1,7 @@
 package dev.liveset.quorum.membership;
 
+import dev.liveset.statefile.sections.HostSection;
+
 /**
  * The bits with which a host describes its own network connection in its section. See survival rule 3 in
  * <a href="{@docRoot}/manual/PROTOCOL.html">PROTOCOL</a>.
@@ -45,7 +47,7 @@ public final class NetworkSigns {
     public static final int BLOCKER_SHIFT = 10;
 
     /** No late write can hide this edition from a host that was removed from the pool. */
-    public static final int REMOVALS_LAST = 1 << 18;
+    public static final int REMOVALS_LAST = HostSection.REMOVALS_LAST;
 
     /** What a link with a carrier adds to the weight of its host. */
     public static final int LINK_WEIGHT = 16;

@@ -71,16 +71,16 @@ public final class StorageLink {
         return regionFailures > 0;
     }
 
-    /** Starts ({@code +1}) a fault in which the write of one goodbye fails, or ends it ({@code -1}), so that it lands. */
+    /** Starts ({@code +1}) a fault in which the write of one goodbye fails, or ends it ({@code -1}), so that the oldest lands. */
     public void delayGoodbye(int change) {
         goodbyeDelays += change;
-        while (change < 0 && !goodbyes.isEmpty()) {
+        if (change < 0 && !goodbyes.isEmpty()) {
             goodbyes.remove(0).run();
         }
     }
 
     public boolean delaysGoodbye() {
-        return goodbyeDelays > 0 && goodbyes.isEmpty();
+        return goodbyeDelays > goodbyes.size();
     }
 
     public void holdGoodbye(Runnable landing) {

@@ -24,6 +24,9 @@ public final class HostSection {
     /** The {@link #release} that this code writes. */
     public static final int THIS_RELEASE = 900;
 
+    /** The bit of {@link #networkSigns} which says that no late write can hide this edition from a removed host. */
+    public static final int REMOVALS_LAST = 1 << 18;
+
     private static final int FIRST_WITH_LABELS = 900;
 
     /** Whether the writer of a section with these fields knows labels. A host that has never run counts too. */
