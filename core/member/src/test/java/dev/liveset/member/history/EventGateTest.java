@@ -1,8 +1,12 @@
 package dev.liveset.member.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.TimingPresets;
+import dev.liveset.internal.Phase;
+import java.util.function.UnaryOperator;
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
@@ -34,6 +38,7 @@ class EventGateTest {
     private static final int SELF = 0;
     private static final int OTHER = 1;
     private static final VmId VM = new VmId(0, 1);
+    private static final Permit ON_SECOND_HOST = new Permit(64, 2, 1, 5);
     private static final Permit ON_THIRD_HOST = new Permit(64, 1, 2, 5);
 
     private static final PoolConfig POOL = new PoolConfig(
@@ -50,6 +55,8 @@ class EventGateTest {
     private long now = 1_000_000;
     private long nanos;
     private long liveset = 0b111;
+    private PoolConfig pool = POOL;
+    private UnaryOperator<PoolStatusBuilder> status = healthy -> healthy;
     private long table = 1;
     private long copiedStamp;
     private long position;
@@ -83,8 +90,8 @@ class EventGateTest {
 
     private List<JournalEvent.Type> read() {
         PoolPicture picture = new PoolPicture(
-                POOL,
-                PoolStatusBuilder.ofLiveset(liveset)
+                pool,
+                status.apply(PoolStatusBuilder.ofLiveset(liveset))
                         .table(Stored.table(64, table, true, 0, List.of(), vms))
                         .build(),
                 manifests);
@@ -153,6 +160,119 @@ class EventGateTest {
 
         thirdHostClaims(new Claim(VM, ON_THIRD_HOST, ClaimState.RUNNING));
         assertEquals(List.of(JournalEvent.Type.VM_MIGRATED), read());
+    }
+
+    @Test
+    void shouldHoldAMigrationUntilTheTableHasEndedItAndTheDestinationHasItsPermit() {
+        ofVmOnThirdHost(JournalEvent.Type.VM_MIGRATED);
+        VmRecord arrived = vms.get(0);
+        VmRecord onSource = arrived.withAssignment(ON_SECOND_HOST);
+        thirdHostClaims(new Claim(VM, ON_THIRD_HOST, ClaimState.RUNNING));
+        for (VmRecord behind : List.of(onSource, onSource.withMove(ON_THIRD_HOST))) {
+            vms = List.of(behind);
+            assertEquals(List.of(), read());
+            assertFalse(gate.needsManifests());
+        }
+
+        vms = List.of(arrived.withAssignment(new Permit(64, 3, 2, 5)));
+        assertEquals(List.of(), read());
+        assertTrue(gate.needsManifests());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"moves on", "is stopped", "is removed", "loses its host"})
+    void shouldNotHoldAMigrationThatNoViewWillShow(String since) {
+        ofVmOnThirdHost(JournalEvent.Type.VM_MIGRATED);
+        thirdHostClaims();
+        switch (since) {
+            case "moves on" -> vms = List.of(vms.get(0).withMove(ON_SECOND_HOST));
+            case "is stopped" -> vms = List.of(vms.get(0).withDesired(false));
+            case "is removed" -> vms = List.of();
+            default -> liveset = 0b011;
+        }
+
+        assertEquals(List.of(JournalEvent.Type.VM_MIGRATED), read());
+    }
+
+    @Test
+    void shouldNotHoldTheCrashOfARemovedVm() {
+        ofVmOnThirdHost(JournalEvent.Type.VM_DOWN);
+        vms = List.of();
+
+        assertEquals(List.of(JournalEvent.Type.VM_DOWN), read());
+    }
+
+    @Test
+    void shouldHoldTheNewsOfAHostUntilTheViewShowsEachStage() {
+        pool = POOL.withoutHost(POOL.host(2).id());
+        liveset = 0b011;
+        assertHeldUntil(JournalEvent.Type.HOST_ADDED, () -> pool = POOL);
+        assertHeldUntil(JournalEvent.Type.HOST_JOINED, () -> liveset = 0b111);
+        assertHeldUntil(JournalEvent.Type.MASTER_CHANGED, () -> status = healthy -> healthy.master(2));
+        assertHeldUntil(JournalEvent.Type.HOST_LEFT, () -> liveset = 0b011);
+        assertHeldUntil(JournalEvent.Type.HOST_REMOVED, () -> pool = POOL.withoutHost(POOL.host(2).id()));
+    }
+
+    private void assertHeldUntil(JournalEvent.Type type, Runnable change) {
+        ofThirdHost(type);
+        assertEquals(List.of(), read());
+        change.run();
+        assertEquals(List.of(type), read());
+    }
+
+    @Test
+    void shouldTreatTheFirstSlotLikeAnyOther() {
+        status = healthy -> healthy.host(2);
+        log.record(OTHER, JournalEntry.of(JournalEvent.Type.HOST_ADDED, now, "").about(POOL.host(0)), now);
+        assertEquals(List.of(JournalEvent.Type.HOST_ADDED), read());
+
+        for (JournalEvent.Type type : List.of(JournalEvent.Type.HOST_FAILED, JournalEvent.Type.HOST_REMOVED)) {
+            log.record(OTHER, JournalEntry.of(type, now, "").about(POOL.host(0)), now);
+            assertEquals(List.of(), read());
+        }
+    }
+
+    @Test
+    void shouldNotWaitForAViewThatSaysItIsStale() {
+        assertHeldUntil(JournalEvent.Type.HOST_FAILED, () -> status = healthy -> healthy.statefileAccess(false));
+    }
+
+    @Test
+    void shouldNotCountTheTimeInWhichTheViewWaitsForTheFaultHandler() {
+        ofThirdHost(JournalEvent.Type.HOST_FAILED);
+        assertEquals(List.of(), read());
+
+        status = healthy -> healthy.phase(Phase.FH1);
+        nanos += EventGate.LONGEST_WAIT_NANOS;
+        assertEquals(List.of(), read());
+
+        status = healthy -> healthy;
+        nanos += EventGate.LONGEST_WAIT_NANOS - 1;
+        assertEquals(List.of(), read());
+        nanos++;
+        assertEquals(List.of(JournalEvent.Type.HOST_FAILED), read());
+    }
+
+    @Test
+    void shouldWaitForTwoHeartbeatTimeoutsIfThatIsLonger() {
+        pool = POOL.withTimings(TimingPresets.xenserver(60));
+        long limitNanos = 2 * pool.timings().heartbeatTimeoutNanos();
+        ofThirdHost(JournalEvent.Type.HOST_FAILED);
+        assertEquals(List.of(), read());
+
+        nanos += limitNanos - 1;
+        assertEquals(List.of(), read());
+        nanos++;
+        assertEquals(List.of(JournalEvent.Type.HOST_FAILED), read());
+    }
+
+    @Test
+    void shouldSayWhetherEventsHavePassedSoThatReadersAreWoken() {
+        assertFalse(gate.advance(log, null, copiedStamp, nanos));
+
+        ofThirdHost(JournalEvent.Type.HOST_FAILED);
+        assertTrue(gate.advance(log, null, copiedStamp, nanos));
+        assertEquals(log.position(), gate.position());
     }
 
     @ParameterizedTest

@@ -48,4 +48,15 @@ class PowerCutTest {
             assertEquals(PowerCut.NEVER, of(RUNNING, note), note);
         }
     }
+
+    @Test
+    void shouldCutThePowerForAMaintenanceOnlyIfThatIsForcedAndOfTheVmsHost() {
+        Attributes forced = new Attributes(PowerCut.FORCED + "=1");
+        PoolIntent ofItsHost = new PoolIntent(0b010, 0, 0, 0, false);
+        PoolIntent ofAnotherHost = new PoolIntent(0b100, 0, 0, 0, false);
+
+        assertEquals(PowerCut.AS_LAST_RESORT, PowerCut.of(RUNNING, RUN, "", ofItsHost, forced));
+        assertEquals(PowerCut.NEVER, PowerCut.of(RUNNING, RUN, "", ofItsHost, Attributes.NONE));
+        assertEquals(PowerCut.NEVER, PowerCut.of(RUNNING, RUN, "", ofAnotherHost, forced));
+    }
 }
