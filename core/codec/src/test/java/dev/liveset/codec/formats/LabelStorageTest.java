@@ -2,8 +2,10 @@ package dev.liveset.codec.formats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.LivesetException;
 import dev.liveset.HostSet;
 import dev.liveset.PoolConfig;
 import dev.liveset.VmId;
@@ -163,5 +165,12 @@ class LabelStorageTest {
                 assertEquals(packet, master.decode(sender.encode(packet), 0));
             }
         }
+    }
+
+    @Test
+    void shouldRefuseOnlyAMoveThatWouldLoseTheRoomForLabels() {
+        assertThrows(LivesetException.class, () -> new StatefileRoom(10, true).requireLayoutFor(false));
+        new StatefileRoom(10, true).requireLayoutFor(true);
+        new StatefileRoom(10, false).requireLayoutFor(false);
     }
 }

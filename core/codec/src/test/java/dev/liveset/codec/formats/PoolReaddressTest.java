@@ -245,4 +245,23 @@ class PoolReaddressTest {
         assertRefused("its hosts are h1, h2", () -> new PoolReaddress(disk, given, KEYS, Map.of("h3", List.of())));
         assertRefused("an IP address", () -> new PoolReaddress(disk, given, KEYS, Map.of("h1", List.of())));
     }
+
+    @Test
+    void shouldRefuseTheStatefileOfAnotherPool() {
+        PoolConfig other = new PoolConfig(
+                "P", new Generation("5eed0000000000000000000000000002"), held.hosts(), held.timings(), held.mode());
+
+        assertThrows(LivesetException.class, () -> new PoolReaddress(disk, other, KEYS, MOVED));
+    }
+
+    /** The other hosts' files may still have the old addresses. */
+    @Test
+    void shouldStoreAnEditionAlthoughThisHostsFileAlreadyHasTheAddresses() throws IOException {
+        Arrays.fill(disk.bytes, (byte) 0);
+        StatefileFormat.format(disk, given, 10, KEYS);
+
+        new PoolReaddress(disk, given, KEYS, Map.of("h1", host(1).addresses())).write();
+
+        assertEquals(1, found().edition().number());
+    }
 }

@@ -1,9 +1,13 @@
 package dev.liveset.runtime.calls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
+import java.util.List;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfirmedStopsTest {
     private static final VmId VM = new VmId(0, 1);
+    private static final VmId NEIGHBOR = new VmId(0, 2);
 
     /** Its stop returns at once, and the guest ends after some listings. The second listing fails. */
     private static final class PowerButton implements Hypervisor {
@@ -34,6 +39,29 @@ class ConfirmedStopsTest {
 
         @Override
         public void stop(VmId vm, Permit permit) {}
+    }
+
+    /** Its guests end only by a stop. */
+    private static final class Guests implements Hypervisor {
+        private final Set<VmId> running = new HashSet<>(Set.of(VM, NEIGHBOR));
+
+        @Override
+        public Set<VmId> running() {
+            return running;
+        }
+
+        @Override
+        public void start(VmRecord vm, Permit permit) {}
+
+        @Override
+        public void stop(VmId vm, Permit permit) {
+            running.remove(vm);
+        }
+
+        @Override
+        public boolean shutDown(VmStop order, Duration timeout) {
+            return !running.contains(order.vm());
+        }
     }
 
     private final PowerButton adapter = new PowerButton();
@@ -56,5 +84,41 @@ class ConfirmedStopsTest {
                 .getMessage();
 
         assertTrue(why.contains("still lists the VM"), why);
+    }
+
+    @Test
+    void shouldConfirmTheEndOfOneVmWhileOthersRun() throws Exception {
+        Guests guests = new Guests();
+
+        new ConfirmedStops(guests).stop(order(Duration.ofNanos(1)));
+
+        assertEquals(Set.of(NEIGHBOR), guests.running());
+    }
+
+    @Test
+    void shouldNotCallAGuestEndedThatIgnoresTheShutdown() throws Exception {
+        Guests guests = new Guests();
+        Hypervisor hypervisor = new ConfirmedStops(guests);
+        assertFalse(hypervisor.shutDown(order(Duration.ofNanos(1)), Duration.ZERO));
+
+        guests.stop(order(Duration.ofNanos(1)));
+        assertTrue(hypervisor.shutDown(order(Duration.ofNanos(1)), Duration.ZERO));
+    }
+
+    @Test
+    void shouldNotConfirmAStopByAListingFromBeforeIt() throws Exception {
+        adapter.listings = 3;
+        assertEquals(List.of(), confirmed.look());
+
+        adapter.listings = 0; // The VM has started since.
+        assertThrows(IOException.class, () -> confirmed.stop(order(Duration.ofNanos(1))));
+    }
+
+    @Test
+    void shouldLetAnotherThreadListAfterAFailedListing() {
+        adapter.listings = 1;
+        assertThrows(IOException.class, confirmed::look);
+
+        assertEquals(1, assertTimeoutPreemptively(Duration.ofMinutes(1), () -> confirmed.look()).size());
     }
 }

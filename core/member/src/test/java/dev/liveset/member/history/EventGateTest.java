@@ -304,4 +304,13 @@ class EventGateTest {
                 List.of(JournalEvent.Type.GAP, JournalEvent.Type.VM_STARTED, JournalEvent.Type.VM_NOTICE),
                 read().subList(0, 3));
     }
+
+    @Test
+    void shouldReportAProblemButNothingElseWithoutACopyWhileItHearsNoOtherHost() {
+        status = healthy -> healthy.hbdomain(0b001);
+        log.record(SELF, JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, now, "").with(Field.KEY, "network"), now);
+        ofVm(SELF, JournalEvent.Type.VM_STARTED, 1);
+
+        assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED), read());
+    }
 }

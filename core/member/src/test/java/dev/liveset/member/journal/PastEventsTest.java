@@ -2,7 +2,9 @@ package dev.liveset.member.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.support.LocalFiles;
 import java.io.IOException;
@@ -79,5 +81,26 @@ class PastEventsTest {
         Files.delete(directory.resolve("journal"));
         Files.delete(directory.resolve("journal-tail"));
         assertEquals(List.of("new"), newsAfterStart(clockErrorMillis));
+    }
+
+    /** A partner that is copying the history itself passes on more than it has stated, but only at first. */
+    @ParameterizedTest
+    @CsvSource({"0, 29999, true", "1, 29999, true", "0, 30000, true", "1, 30000, false"})
+    void shouldTakeALateEntryForNewsUnlessItsStampWasStated(long beyondStated, long afterMillis, boolean isPast) {
+        JournalEntry old = pool.history().get(0).entry();
+        PastEvents past = PastEvents.untilNow(START);
+        past.onStated(new long[] {old.stamp() - beyondStated}, START);
+
+        assertEquals(isPast, past.contains(old, START + afterMillis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_000})
+    void shouldTakeWhatHasHappenedSinceItsStartForNewsAlthoughThePartnerHasStatedIt(long aheadMillis) {
+        record("new", START + aheadMillis);
+        PastEvents past = PastEvents.untilNow(START);
+        past.onStated(pool.stamps(), START);
+
+        assertFalse(past.contains(pool.history().get(601).entry(), START));
     }
 }

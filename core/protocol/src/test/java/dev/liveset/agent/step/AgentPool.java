@@ -194,6 +194,10 @@ final class AgentPool {
         return packets[host].message();
     }
 
+    FateLink link(int host) {
+        return links[host];
+    }
+
     Fates fates(int host) {
         return links[host].fates();
     }

@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.recovery.table.PoolIntent;
+import dev.liveset.recovery.table.PoolTable;
+import dev.liveset.VmId;
+import dev.liveset.recovery.VmRecord;
+import dev.liveset.recovery.Attributes;
+import java.util.List;
+import org.junit.jupiter.params.provider.CsvSource;
 import dev.liveset.PoolConfig;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
@@ -127,5 +134,46 @@ class ReleaseCheckTest {
             assertFalse(check.isUnsure(now));
             assertEquals(0, check.older());
         }
+    }
+
+    @Test
+    void shouldCountTheSilenceFromTheFirstRead() {
+        writeOlder(1, 0b011);
+        assertNull(read(5 * T2));
+
+        assertTrue(check.isUnsure(6 * T2));
+        assertFalse(check.isUnsure(6 * T2 + 1));
+    }
+
+    @Test
+    void shouldNotBelieveTheLivesetOfASectionThatStandsStill() {
+        writeOlder(2, 0b111);
+        writeLastRelease(1, 0b010);
+        assertNull(read(0));
+
+        assertTrue(check.isUnsure(0));
+    }
+
+    /** A host that cannot read the table would hold up every start. */
+    @ParameterizedTest
+    @CsvSource({"nothing, false", "a host's label, true", "a VM's label, true", "the new layout, true"})
+    void shouldKeepOutTheLastReleaseOnlyFromAPoolThatItCannotRead(String novelty, boolean isKeptOut) {
+        Attributes label = new Attributes("", "a=1", "", "");
+        VmRecord vm = VmRecord.agile(new VmId(0, 1), "db", 64, VmRecord.Protection.RESTART)
+                .withAttributes(novelty.equals("a VM's label") ? label : Attributes.NONE);
+        List<Attributes> hosts = List.of(Attributes.NONE, novelty.equals("a host's label") ? label : Attributes.NONE);
+        snapshot.maxVms = 16;
+        snapshot.isCompact = !novelty.equals("the new layout");
+        writeLastRelease(1, 0);
+        snapshot.section[1].incarnation = 1;
+        assertNull(read(0));
+
+        check.onTable(
+                new PoolTable(64, 1, true, 1, List.of(), List.of(vm), false, PoolIntent.NONE, Attributes.NONE, hosts));
+        assertEquals(isKeptOut ? 0b010 : 0, check.older());
+
+        snapshot.section[1].release = 900;
+        assertNull(read(1));
+        assertEquals(0, check.older());
     }
 }

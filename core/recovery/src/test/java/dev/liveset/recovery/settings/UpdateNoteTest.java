@@ -2,6 +2,8 @@ package dev.liveset.recovery.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
+import java.util.Optional;
 import dev.liveset.recovery.settings.UpdateNote.State;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,5 +45,24 @@ class UpdateNoteTest {
         UpdateNote note = note(State.RUNNING, INCARNATION);
 
         assertEquals(note(expected, INCARNATION), note.asOf(WRITTEN_MILLIS + age.toMillis(), INCARNATION + reboots));
+    }
+
+    @Test
+    void shouldStoreTheFieldsInTheOrderOfTheFormat() {
+        UpdateNote note = new UpdateNote(-1, 10, State.STOPPED, -2, 3, 4, 5, UpdateNote.Step.RETURNING, 6, 7, 255);
+        String text = "ffffffffffffffff:a:1:fffffffe:3:4:5:2:6:7:ff";
+
+        assertEquals(text, note.writtenAt(255).get(UpdateNote.KEY));
+        assertEquals(Optional.of(note), UpdateNote.parse(text + ":of a later release"));
+        assertEquals(Optional.empty(), UpdateNote.parse("b:a:1"));
+    }
+
+    /** Two updates at once would each take a host out. */
+    @ParameterizedTest
+    @CsvSource({"11, 0, true", "12, 11, true", "12, 0, false", "12, 10, false"})
+    void shouldReplaceOnlyItsOwnNoteOrTheOneThatItHasSeen(long run, long previous, boolean mayReplace) {
+        UpdateNote next = new UpdateNote(run, previous, State.RUNNING, 42, 0, 0, 0, UpdateNote.Step.UNTOUCHED, 0, 0, 0);
+
+        assertEquals(mayReplace, next.mayReplace(note(State.RUNNING, 0)));
     }
 }

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -89,5 +92,11 @@ class NfsClientTest {
         assertEquals(
                 2, own.peer(beta.text().replace("v4.1", "v4.2")).orElseThrow().minorVersion());
         assertEquals(Optional.empty(), own.peer(""));
+    }
+
+    @Test
+    void shouldRefuseANameThatWasSetInTheSecondOfTheBoot() throws IOException {
+        Files.setLastModifiedTime(root.resolve("etc/hostname"), FileTime.from(Instant.ofEpochSecond(1_000)));
+        assertRefused("set after the last boot");
     }
 }

@@ -120,6 +120,29 @@ class OldCopiesTest extends TextHosts {
         assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
     }
 
+    @Test
+    void shouldRefuseASnapshotThatLacksOnlyTheWritesSinceTheLastCount() throws Exception {
+        Instant taken = Instant.now().minusSeconds(60);
+        image("images/db", taken);
+        run();
+        snapshotShare();
+        Files.write(images.resolve("db"), new byte[1], APPEND);
+        stop();
+        swapMounts();
+        image("images/db", taken);
+        assertTrue(beta.refusal().contains(OLD_COPY), beta::refusal);
+    }
+
+    /** Counts are frequent only for a busy guest, so a wrong answer would leave more writes uncounted. */
+    @Test
+    void shouldCallAGuestBusyOnlyWhileItWrites() throws Exception {
+        run();
+        alpha.keeper.counter().countIfWritten();
+        assertFalse(alpha.keeper.counter().isBusy());
+        guestWrites();
+        assertTrue(alpha.keeper.counter().isBusy());
+    }
+
     /** The shared files are as a copy of them would be, because nothing was counted after it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
