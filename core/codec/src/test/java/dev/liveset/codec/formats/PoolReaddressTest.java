@@ -51,6 +51,7 @@ class PoolReaddressTest {
         final byte[] bytes = new byte[1 << 20];
         Runnable beforeWrite = () -> {};
         Runnable afterWrite = () -> {};
+        Runnable afterEachRead = () -> {};
         /** A bit for each sector of a write that reaches the disk. */
         int sectors = -1;
 
@@ -62,6 +63,10 @@ class PoolReaddressTest {
         @Override
         public void read(long offset, ByteBuffer into) {
             into.put(bytes, (int) offset, into.remaining());
+            Runnable after = afterEachRead;
+            afterEachRead = () -> {}; // It may read too.
+            after.run();
+            afterEachRead = after;
         }
 
         @Override
@@ -197,6 +202,13 @@ class PoolReaddressTest {
         run(1, held, null);
         assertRefused("Nothing was changed", change::write);
         assertEquals(held.hosts(), found().hosts());
+    }
+
+    @Test
+    void shouldRefuseARunningPoolAfterARealPause() throws IOException {
+        PoolReaddress change = plan();
+        disk.afterEachRead = () -> run(1, held, null);
+        assertRefused("in use", change::requireNoWriters);
     }
 
     @Test

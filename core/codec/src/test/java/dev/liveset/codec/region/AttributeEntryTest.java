@@ -3,11 +3,11 @@ package dev.liveset.codec.region;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.util.List;
 import dev.liveset.VmId;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.Attributes;
 import dev.liveset.codec.bytes.CheckedMemory;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.VmRecord;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,8 @@ class AttributeEntryTest {
             Attributes attributes = new Attributes(text);
             cache.begin();
 
-            assertEquals(attributes, cache.decode(VM, memory, AT, store(attributes)).attributes());
+            assertEquals(
+                    attributes, cache.decode(VM, memory, AT, store(attributes)).attributes());
         }
     }
 }

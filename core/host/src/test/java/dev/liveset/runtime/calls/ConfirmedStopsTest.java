@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.HashSet;
-import java.util.List;
 import dev.liveset.VmId;
 import dev.liveset.recovery.Hypervisor;
 import dev.liveset.recovery.Permit;
@@ -15,6 +13,8 @@ import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.VmStop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -119,6 +119,9 @@ class ConfirmedStopsTest {
         adapter.listings = 1;
         assertThrows(IOException.class, confirmed::look);
 
-        assertEquals(1, assertTimeoutPreemptively(Duration.ofMinutes(1), () -> confirmed.look()).size());
+        assertEquals(
+                1,
+                assertTimeoutPreemptively(Duration.ofMinutes(1), () -> confirmed.look())
+                        .size());
     }
 }

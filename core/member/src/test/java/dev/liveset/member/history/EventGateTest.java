@@ -4,15 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.TimingPresets;
-import dev.liveset.internal.Phase;
-import java.util.function.UnaryOperator;
 import dev.liveset.Generation;
 import dev.liveset.HostConfig;
 import dev.liveset.HostId;
 import dev.liveset.PoolConfig;
+import dev.liveset.TimingPresets;
 import dev.liveset.VmId;
 import dev.liveset.agent.step.PoolStatusBuilder;
+import dev.liveset.internal.Phase;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.TestMachine;
 import dev.liveset.member.journal.JournalEntry;
@@ -29,6 +28,7 @@ import dev.liveset.recovery.table.ManifestBuilder;
 import dev.liveset.recovery.table.Stored;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,7 +210,9 @@ class EventGateTest {
         assertHeldUntil(JournalEvent.Type.HOST_JOINED, () -> liveset = 0b111);
         assertHeldUntil(JournalEvent.Type.MASTER_CHANGED, () -> status = healthy -> healthy.master(2));
         assertHeldUntil(JournalEvent.Type.HOST_LEFT, () -> liveset = 0b011);
-        assertHeldUntil(JournalEvent.Type.HOST_REMOVED, () -> pool = POOL.withoutHost(POOL.host(2).id()));
+        assertHeldUntil(
+                JournalEvent.Type.HOST_REMOVED,
+                () -> pool = POOL.withoutHost(POOL.host(2).id()));
     }
 
     private void assertHeldUntil(JournalEvent.Type type, Runnable change) {
@@ -308,7 +310,8 @@ class EventGateTest {
     @Test
     void shouldReportAProblemButNothingElseWithoutACopyWhileItHearsNoOtherHost() {
         status = healthy -> healthy.hbdomain(0b001);
-        log.record(SELF, JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, now, "").with(Field.KEY, "network"), now);
+        log.record(
+                SELF, JournalEntry.of(JournalEvent.Type.PROBLEM_RAISED, now, "").with(Field.KEY, "network"), now);
         ofVm(SELF, JournalEvent.Type.VM_STARTED, 1);
 
         assertEquals(List.of(JournalEvent.Type.PROBLEM_RAISED), read());

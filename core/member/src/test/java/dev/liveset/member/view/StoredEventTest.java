@@ -1,15 +1,17 @@
 package dev.liveset.member.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import dev.liveset.recovery.CommandResult;
-import dev.liveset.member.journal.JournalLog.Positioned;
 import dev.liveset.Reason;
-import java.util.Optional;
 import dev.liveset.member.JournalEvent;
+import dev.liveset.member.Problem;
 import dev.liveset.member.journal.JournalEntry;
 import dev.liveset.member.journal.JournalEntry.Field;
+import dev.liveset.member.journal.JournalLog.Positioned;
+import dev.liveset.recovery.CommandResult;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,8 +37,19 @@ class StoredEventTest {
                 JournalEvent.Type.COMMAND,
                 Map.of(Field.CODE, status.name(), Field.CAUSE, stored, Field.DETAIL, "A sentence."));
 
-        assertEquals(
-                Optional.of(new CommandResult(status, reason, "A sentence.")),
-                ((JournalEvent.CommandEvent) event).result());
+        CommandResult result = ((JournalEvent.CommandEvent) event).result().orElseThrow();
+        assertEquals(status, result.status());
+        assertEquals(reason, result.reason());
+        assertEquals("A sentence.", result.sentence());
+    }
+
+    @Test
+    void shouldKeepTheProblemsThatOnlyOneHostSeesApartByHostAndKey() {
+        Problem full = Problem.of("disk-full", "logs", "The disk is full.", "Free some space.");
+        Problem slow = Problem.of("disk-slow", "logs", "The disk is slow.", "Replace it.");
+        UUID first = new UUID(0, 1);
+
+        assertNotEquals(StoredEvent.topic(full, first), StoredEvent.topic(full, new UUID(0, 2)));
+        assertNotEquals(StoredEvent.topic(full, first), StoredEvent.topic(slow, first));
     }
 }

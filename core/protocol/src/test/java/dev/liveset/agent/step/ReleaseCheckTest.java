@@ -5,21 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.liveset.PoolConfig;
+import dev.liveset.VmId;
+import dev.liveset.recovery.Attributes;
+import dev.liveset.recovery.VmRecord;
 import dev.liveset.recovery.table.PoolIntent;
 import dev.liveset.recovery.table.PoolTable;
-import dev.liveset.VmId;
-import dev.liveset.recovery.VmRecord;
-import dev.liveset.recovery.Attributes;
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.liveset.PoolConfig;
 import dev.liveset.statefile.SectionStatus;
 import dev.liveset.statefile.sections.HostSection;
 import dev.liveset.statefile.sections.StatefileSnapshot;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Host 0 of three starts, or its process is about to be replaced. */
@@ -161,7 +161,8 @@ class ReleaseCheckTest {
         Attributes label = new Attributes("", "a=1", "", "");
         VmRecord vm = VmRecord.agile(new VmId(0, 1), "db", 64, VmRecord.Protection.RESTART)
                 .withAttributes(novelty.equals("a VM's label") ? label : Attributes.NONE);
-        List<Attributes> hosts = List.of(Attributes.NONE, novelty.equals("a host's label") ? label : Attributes.NONE);
+        List<Attributes> hosts =
+                List.of(new Attributes("rack=a"), novelty.equals("a host's label") ? label : Attributes.NONE);
         snapshot.maxVms = 16;
         snapshot.isCompact = !novelty.equals("the new layout");
         writeLastRelease(1, 0);

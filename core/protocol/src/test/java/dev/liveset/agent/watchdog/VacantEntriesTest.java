@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.liveset.internal.ConfigDigest;
-import dev.liveset.statefile.sections.StatefileSnapshot;
-import dev.liveset.statefile.SectionStatus;
-import dev.liveset.quorum.membership.NetworkSigns;
-import dev.liveset.quorum.membership.QuorumPools;
+import dev.liveset.HostSet;
+import dev.liveset.PoolConfig;
 import dev.liveset.TimingPresets;
 import dev.liveset.Timings;
-import dev.liveset.HostSet;
+import dev.liveset.internal.ConfigDigest;
 import dev.liveset.internal.Edition;
-import dev.liveset.PoolConfig;
+import dev.liveset.quorum.membership.NetworkSigns;
+import dev.liveset.quorum.membership.QuorumPools;
+import dev.liveset.statefile.SectionStatus;
+import dev.liveset.statefile.sections.StatefileSnapshot;
 import org.junit.jupiter.api.Test;
 
 /** Hosts 2 and 3 of four were removed. If they counted as kept out too soon, one could form a second liveset. */

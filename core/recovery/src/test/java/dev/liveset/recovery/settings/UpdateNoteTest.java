@@ -2,10 +2,10 @@ package dev.liveset.recovery.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
 import dev.liveset.recovery.settings.UpdateNote.State;
 import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
