@@ -12,10 +12,13 @@ import dev.liveset.StatefilePlace;
 import dev.liveset.codec.PoolKeys;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.codec.StatefileMove;
+import dev.liveset.codec.formats.PoolCodec;
 import dev.liveset.codec.formats.PoolReaddress;
+import dev.liveset.codec.formats.StatefileStore;
 import dev.liveset.internal.Edition;
 import dev.liveset.runtime.FileStatefileVdi;
 import dev.liveset.statefile.StatefileVdi;
+import dev.liveset.statefile.sections.HostSection;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -24,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +110,24 @@ class ReaddressTest {
                     "h1 may be running on this machine, because its port " + suspended.getLocalPort(), this::readdress);
         }
         assertEquals(1, readdress().edition().number());
+    }
+
+    @Test
+    void shouldRefuseWhileAHostOnAnotherMachineWritesToTheStatefile() throws IOException {
+        HostSection section = new HostSection();
+        section.trailer = true;
+        section.incarnation = 7;
+        try (StatefileVdi disk = open("statefile");
+                StatefileStore host = new StatefileStore(new PoolCodec(pool, 1, KEYS), 7, disk)) {
+            host.writeSection(section);
+            CompletableFuture<Void> refusal =
+                    CompletableFuture.runAsync(() -> assertRefused("in use", this::readdress));
+            while (!refusal.isDone()) {
+                section.longSequence++;
+                host.writeSection(section);
+            }
+            refusal.join();
+        }
     }
 
     @Test

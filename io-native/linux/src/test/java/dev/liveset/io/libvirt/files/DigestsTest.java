@@ -62,4 +62,19 @@ class DigestsTest {
         Files.createFile(unreadable.resolve("entry"));
         assertThrows(IOException.class, () -> digest("kept", unreadable));
     }
+
+    /** Other hosts and releases compare it with their own. The numbers are the check values of CRC-32 and CRC-32C. */
+    @Test
+    void shouldKeepTheFormOfADigest() throws IOException {
+        Path file = Files.writeString(directory.resolve("digits"), "123456789");
+        assertEquals("whole 9 cbf43926e3069283", digest("kept", file));
+    }
+
+    @Test
+    void shouldTakeSamplesFromAllOverTheFile() throws IOException {
+        Digests digests = new Digests(directory.resolve("kept"));
+        assertNotEquals(
+                digests.of(withOneByte("first", SIZE / 2), Extent.SAMPLES, Duration.ofMinutes(1)),
+                digests.of(withOneByte("other", SIZE / 2 + 1), Extent.SAMPLES, Duration.ofMinutes(1)));
+    }
 }
