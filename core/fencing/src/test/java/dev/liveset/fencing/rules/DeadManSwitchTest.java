@@ -46,6 +46,24 @@ class DeadManSwitchTest {
     }
 
     @Test
+    void shouldNotExtendAnInheritedDeadlineForAWriteWithoutAHeartbeat() {
+        watch.resume(300 * SECOND);
+        watch.sectionWritten(290 * SECOND);
+        assertEquals(300 * SECOND, watch.allowedDeadlineNanos(NO_CAP));
+    }
+
+    @Test
+    void shouldReplaceAnInheritedDeadlineOnlyForAnAcknowledgementThatAllowsALaterOne() {
+        watch.resume(300 * SECOND);
+        watch.heartbeatSent(290 * SECOND);
+        watch.statefileExcused(255 * SECOND);
+        assertTrue(watch.isInherited());
+        watch.statefileExcused(256 * SECOND);
+        assertFalse(watch.isInherited());
+        assertEquals(301 * SECOND, watch.allowedDeadlineNanos(NO_CAP));
+    }
+
+    @Test
     void shouldLetAHostThatOnlyBeatsLiveNoLongerThanItsStatefileTimeout() {
         watch.heartbeatSent(140 * SECOND);
         assertEquals(145 * SECOND, watch.allowedDeadlineNanos(NO_CAP));
