@@ -78,7 +78,7 @@ class DeadHostReportTest {
 
     @BeforeEach
     void loseAHost() throws IOException {
-        server = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+        server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         FakeMachine.named("survivor", root, root).mount(FakeMachine.OPTIONS + ",port=" + server.getLocalPort());
         Path directory = Files.createDirectory(root.resolve(".clients"));
         witness = lockedWitness("a.1", "alpha");
