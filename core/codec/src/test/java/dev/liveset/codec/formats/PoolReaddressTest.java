@@ -51,6 +51,7 @@ class PoolReaddressTest {
         final byte[] bytes = new byte[1 << 20];
         Runnable beforeWrite = () -> {};
         Runnable afterWrite = () -> {};
+        Runnable afterEachRead = () -> {};
         /** A bit for each sector of a write that reaches the disk. */
         int sectors = -1;
 
@@ -62,6 +63,10 @@ class PoolReaddressTest {
         @Override
         public void read(long offset, ByteBuffer into) {
             into.put(bytes, (int) offset, into.remaining());
+            Runnable after = afterEachRead;
+            afterEachRead = () -> {}; // It may read too.
+            after.run();
+            afterEachRead = after;
         }
 
         @Override
@@ -200,6 +205,13 @@ class PoolReaddressTest {
     }
 
     @Test
+    void shouldRefuseARunningPoolAfterARealPause() throws IOException {
+        PoolReaddress change = plan();
+        disk.afterEachRead = () -> run(1, held, null);
+        assertRefused("in use", change::requireNoWriters);
+    }
+
+    @Test
     void shouldNameAHostThatHasStartedWhileTheWriteWasUnderWay() throws IOException {
         disk.beforeWrite = () -> run(1, held, null);
         assertRefused("host h2 has started with the old ones", plan()::write);
@@ -244,5 +256,24 @@ class PoolReaddressTest {
         assertRefused("key", () -> new PoolReaddress(disk, given, PoolKeys.none(), MOVED));
         assertRefused("its hosts are h1, h2", () -> new PoolReaddress(disk, given, KEYS, Map.of("h3", List.of())));
         assertRefused("an IP address", () -> new PoolReaddress(disk, given, KEYS, Map.of("h1", List.of())));
+    }
+
+    @Test
+    void shouldRefuseTheStatefileOfAnotherPool() {
+        PoolConfig other = new PoolConfig(
+                "P", new Generation("5eed0000000000000000000000000002"), held.hosts(), held.timings(), held.mode());
+
+        assertThrows(LivesetException.class, () -> new PoolReaddress(disk, other, KEYS, MOVED));
+    }
+
+    /** The other hosts' files may still have the old addresses. */
+    @Test
+    void shouldStoreAnEditionAlthoughThisHostsFileAlreadyHasTheAddresses() throws IOException {
+        Arrays.fill(disk.bytes, (byte) 0);
+        StatefileFormat.format(disk, given, 10, KEYS);
+
+        new PoolReaddress(disk, given, KEYS, Map.of("h1", host(1).addresses())).write();
+
+        assertEquals(1, found().edition().number());
     }
 }
