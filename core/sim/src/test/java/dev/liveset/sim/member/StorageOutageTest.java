@@ -115,6 +115,28 @@ class StorageOutageTest {
         }
     }
 
+    /** h1 is the first to know that the removal lasts, and h2 has to read that. */
+    @Test
+    @Tag("slow")
+    void shouldSurviveAnOutageAsSoonAsTheWarningAboutARemovalHasEnded() {
+        try (TestPool pool = TestPool.of(SimPools.withTimings(3, TimingPresets.patient()), SimSettings.calm())
+                .asShipped()) {
+            pass(pool.play("switch-off h3"), 30);
+            pool.await(pool.member("h1").eject(pool.host("h3").id()));
+            pass(pool, 60);
+            pass(pool.play("reboot h2"), 400);
+            assertTrue(problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).isPresent());
+            while (problem(pool, Problem.Code.OUTAGE_NOT_TOLERATED).isPresent()) {
+                pool.run(Duration.ofMillis(100));
+            }
+            long resets = resets(pool);
+
+            pass(pool.play("hang-all-storage for 250"), 280);
+
+            assertEquals(resets, resets(pool));
+        }
+    }
+
     @Test
     void shouldWarnAMajorityThatLosesAMemberDuringAnOutageSoonAfterABoot() {
         try (TestPool pool = pool(3, PoolConfig.Policy.MAJORITY)) {
