@@ -16,6 +16,7 @@ import dev.liveset.Timings;
 import dev.liveset.codec.StatefileFormat;
 import dev.liveset.runtime.FileStatefileVdi;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +143,7 @@ class WrongStorageTest {
     }
 
     private static HostConfig newHost(UUID id) {
-        return new HostConfig(HostId.of(id), "h3", List.of(new InetSocketAddress("127.0.0.1", 9)));
+        return new HostConfig(HostId.of(id), "h3", List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9)));
     }
 
     private PoolConfig withHosts(List<HostConfig> hosts) {
