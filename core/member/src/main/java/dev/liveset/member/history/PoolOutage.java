@@ -143,7 +143,7 @@ record PoolOutage(long fromMillis, Attendance.Stay stay) {
                         Problem.Code.POOL_WAS_DOWN,
                         "The whole pool was down " + span + TIME.format(Instant.ofEpochMilli(untilMillis()))
                                 + " UTC by the hosts' clocks.",
-                        "Check the power, the network and the storage that the hosts share.")
+                        "Check the power, the network and the storage that the hosts share. A watchdog also resets a host that stalls.")
                 .about("down " + lastJoin, "", null, null)
                 .withSince(fromMillis);
     }
