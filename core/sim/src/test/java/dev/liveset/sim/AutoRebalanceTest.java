@@ -144,6 +144,7 @@ class AutoRebalanceTest extends PoolFixture {
     void shouldLeaveASmallImbalanceAlone() {
         IntStream.range(0, 11).forEach(number -> start("vm" + number, 4, number < 2 ? "h1" : "h" + (1 + number % 3)));
         assertFalse(pool.await(operations().planRebalance()).moves().isEmpty());
+        assertFalse(pool.await(operations().planRebalance()).restarts());
         turnOn();
         minutes(12);
 

@@ -307,6 +307,7 @@ public final class Placements {
                         picture.pool().idOf(move.from()).uuid(),
                         picture.pool().idOf(move.to()).uuid()))
                 .toList();
-        return new RebalancePlan(moves, result.isFewest(), result.isPartial(), stillBroken(result));
+        return new RebalancePlan(
+                moves, !picture.movesRunningVms(), result.isFewest(), result.isPartial(), stillBroken(result));
     }
 }

@@ -24,6 +24,7 @@ import dev.liveset.member.PoolClient;
 import dev.liveset.member.PoolOperations;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
+import dev.liveset.member.RebalancePlan;
 import dev.liveset.member.Setting;
 import dev.liveset.member.TestMachine;
 import dev.liveset.member.VmView;
@@ -234,7 +235,9 @@ class PoolContractTest {
         assertEquals("1", Setting.valuesOf(pool.view().join()).get("tolerate"));
         operations.setPool("tolerate", "0").join().orThrow();
         operations.admissionControl(false).join().orThrow();
-        operations.rebalance(operations.planRebalance().join()).join().orThrow();
+        RebalancePlan plan = operations.planRebalance().join();
+        assertTrue(plan.restarts(), "this hypervisor has no live migration");
+        operations.rebalance(plan).join().orThrow();
         operations.pauseRebalancing().join().orThrow();
         operations.restore(operations.export().join().lines().toList()).join().orThrow();
         assertFalse(operations.isPoolOff().join());

@@ -63,7 +63,7 @@ class PoolServerTest {
             Map.entry(Map.class, Map.of("key", "value")),
             Map.entry(VmSpec.class, VmSpec.builder(ID, "db").memoryMib(1).build()),
             Map.entry(Consumer.class, (Consumer<VmSpec.Builder>) vm -> vm.memoryMib(2)),
-            Map.entry(RebalancePlan.class, new RebalancePlan(List.of(), true, false, List.of())));
+            Map.entry(RebalancePlan.class, new RebalancePlan(List.of(), false, true, false, List.of())));
 
     static Stream<Method> operations() {
         return Stream.of(PoolOperations.class.getDeclaredMethods())

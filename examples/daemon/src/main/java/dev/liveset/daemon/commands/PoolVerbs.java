@@ -7,7 +7,6 @@ import dev.liveset.daemon.control.Reply;
 import dev.liveset.daemon.status.StatusFormatter;
 import dev.liveset.daemon.support.PlainText;
 import dev.liveset.daemon.support.TextTable;
-import dev.liveset.daemon.vms.VmBackend;
 import dev.liveset.member.HostView;
 import dev.liveset.member.PoolView;
 import dev.liveset.member.Problem;
@@ -110,7 +109,7 @@ final class PoolVerbs {
                 : call.refused("Some VMs could not be started. " + trouble);
     }
 
-    static Reply rebalance(Call call, VmBackend backend) {
+    static Reply rebalance(Call call) {
         RebalancePlan plan = call.pool().planRebalance().join();
         TextTable table = new TextTable("VM", "FROM", "TO");
         List<Map<String, String>> moves = new ArrayList<>();
@@ -129,9 +128,9 @@ final class PoolVerbs {
                     done + remarks(plan),
                     "To see what is left: liveset rebalance")));
         }
-        String restarts = backend.migratesLive()
-                ? ""
-                : "\nThe pool has no live migration, so each of these VMs would be shut down and started again.";
+        String restarts = plan.restarts()
+                ? "\nThe pool has no live migration, so each of these VMs would be shut down and started again."
+                : "";
         String planned = table + "\n" + TextTable.count(moves.size(), "migration")
                 + (plan.isFewest() ? ", the fewest possible." : ".") + restarts + remarks(plan)
                 + "\nNothing was changed. To migrate: liveset rebalance --apply";

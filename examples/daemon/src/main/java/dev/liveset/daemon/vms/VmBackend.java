@@ -55,10 +55,6 @@ public record VmBackend(
         return libvirt == null && mode != Mode.LIVESET_ONLY;
     }
 
-    public boolean migratesLive() {
-        return libvirt != null && libvirt.migratesLive();
-    }
-
     /**
      * Returns null if other software runs the VMs.
      *
