@@ -39,8 +39,11 @@ class RandomDaysIT {
         try {
             for (long seed : seeds()) {
                 List<String> found = play(seed);
-                System.out.println("day " + seed + ": " + (found.isEmpty() ? "ok" : String.join("\n  ", found)));
-                found.stream().limit(1).forEach(first -> failures.add("-Dliveset.days=" + seed + ": " + first));
+                System.out.println("day " + seed + ": " + (found.isEmpty() ? "ok" : found.get(0)));
+                if (!found.isEmpty()) {
+                    // The story belongs in the message, because CI keeps neither the output nor the hosts' logs.
+                    failures.add("-Dliveset.days=" + seed + ": " + String.join("\n  ", found));
+                }
             }
         } finally {
             if (pair != null) {
