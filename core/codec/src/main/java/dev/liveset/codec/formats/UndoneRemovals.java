@@ -24,6 +24,7 @@ final class UndoneRemovals {
 
     private final long[] incarnations = new long[HostSet.MAX_HOSTS];
     private final long[] livesets = new long[HostSet.MAX_HOSTS];
+    private final long[] editionNumbers = new long[HostSet.MAX_HOSTS];
     private final BootHistory[] histories = new BootHistory[HostSet.MAX_HOSTS];
 
     /** The edition of each host whose removals may not last. */
@@ -34,6 +35,7 @@ final class UndoneRemovals {
         int section = HostSectionLayout.offset(host);
         incarnations[host] = memory.getLong(section + HostSectionLayout.TRAILER + TrailerLayout.INCARNATION);
         livesets[host] = memory.getLong(section + HostSectionLayout.CURRENT_LIVESET);
+        editionNumbers[host] = held == null ? 0 : held.edition().number();
         histories[host] = BootHistoryCodec.read(memory, section);
         boolean doRemovalsLast =
                 (memory.getInt(section, HostSectionLayout.NETWORK_SIGNS) & HostSection.REMOVALS_LAST) != 0;
@@ -50,7 +52,11 @@ final class UndoneRemovals {
                 int removed = HostSet.lowest(rest);
                 boolean isMemberWithoutHolder =
                         HostSet.contains(livesets[removed], removed) && !HostSet.contains(livesets[removed], holder);
-                if (isMemberWithoutHolder && hasStartedSinceItsEnd(removed, edition.idOf(removed), holder)) {
+                // A holder that never returns keeps its section, while the pool may fill the slot again.
+                boolean isHolderBehind = edition.edition().number() < editionNumbers[removed];
+                if (isMemberWithoutHolder
+                        && !isHolderBehind
+                        && hasStartedSinceItsEnd(removed, edition.idOf(removed), holder)) {
                     found = HostSet.with(found, removed);
                 }
             }
