@@ -66,6 +66,17 @@ class FailoverTimeTest {
     }
 
     @Test
+    void shouldSayThatALeaseComesOnTopUnlessAllLocksAreCounted() {
+        FailoverTime time = FailoverTime.of(config("balanced", PoolConfig.Policy.XENSERVER));
+        String complete = time.withNoOtherLocks().withSerialDisk().sentence();
+        assertEquals(complete + " Any wait for disk locks, such as an NFS lease, comes on top.", time.sentence());
+        assertEquals(
+                time.withNoOtherLocks().withCeph().sentence()
+                        + " Any longer wait for disk locks, such as an NFS lease, comes on top.",
+                time.withCeph().sentence());
+    }
+
+    @Test
     @Tag("slow")
     void shouldStateTheLongerTimeForASerialDiskAndDuringAMove(@TempDir Path directory) throws IOException {
         PoolConfig pool = SimPools.withTimings(13, TimingPresets.balanced());

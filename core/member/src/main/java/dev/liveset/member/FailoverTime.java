@@ -51,19 +51,24 @@ public final class FailoverTime {
     /** Null if the locks never expire. */
     private final @Nullable Duration lease;
 
+    /** Whether the locks of all disks have been counted. */
+    private final boolean isComplete;
+
     private FailoverTime(
             Timings timings,
             PoolConfig.Policy policy,
             int hosts,
             int serialRequests,
             String locks,
-            @Nullable Duration lease) {
+            @Nullable Duration lease,
+            boolean isComplete) {
         this.timings = timings;
         this.policy = policy;
         this.hosts = hosts;
         this.serialRequests = serialRequests;
         this.locks = locks;
         this.lease = lease;
+        this.isComplete = isComplete;
     }
 
     /**
@@ -71,7 +76,8 @@ public final class FailoverTime {
      * host. It is longer while the statefile is being moved.
      */
     public static FailoverTime of(PoolConfig pool) {
-        FailoverTime usual = new FailoverTime(pool.timings(), pool.policy(), pool.hostCount(), 0, "", Duration.ZERO);
+        FailoverTime usual =
+                new FailoverTime(pool.timings(), pool.policy(), pool.hostCount(), 0, "", Duration.ZERO, false);
         return pool.edition().mirror() == null ? usual : usual.withSerialDisk();
     }
 
@@ -86,7 +92,13 @@ public final class FailoverTime {
      */
     public FailoverTime withSerialDisk() {
         return new FailoverTime(
-                timings, policy, hosts, REQUESTS_FOR_A_HOST * Math.max(0, hosts - SMALL_POOL), locks, lease);
+                timings,
+                policy,
+                hosts,
+                REQUESTS_FOR_A_HOST * Math.max(0, hosts - SMALL_POOL),
+                locks,
+                lease,
+                isComplete);
     }
 
     /**
@@ -97,7 +109,7 @@ public final class FailoverTime {
      */
     public FailoverTime withLocks(String name, Duration time) {
         return lease != null && time.compareTo(lease) > 0
-                ? new FailoverTime(timings, policy, hosts, serialRequests, name, time)
+                ? new FailoverTime(timings, policy, hosts, serialRequests, name, time, isComplete)
                 : this;
     }
 
@@ -108,7 +120,12 @@ public final class FailoverTime {
 
     /** Returns the time if some disks stay locked until the dead host has booted. */
     public FailoverTime withLastingLocks(String name) {
-        return new FailoverTime(timings, policy, hosts, serialRequests, name, null);
+        return new FailoverTime(timings, policy, hosts, serialRequests, name, null, isComplete);
+    }
+
+    /** Returns the same time for a caller that has counted the locks of all disks, so that none comes on top. */
+    public FailoverTime withNoOtherLocks() {
+        return new FailoverTime(timings, policy, hosts, serialRequests, locks, lease, true);
     }
 
     /** Returns the time, or nothing if it has no limit. */
@@ -143,10 +160,14 @@ public final class FailoverTime {
                 : "the watchdog timeout (" + seconds(watchdog) + ")";
     }
 
-    /** States the time and its largest part for an operator. */
+    /** States the time and its largest part for an operator. Without {@link #withNoOtherLocks}, it says what comes on top. */
     public String sentence() {
+        String onTop = isComplete
+                ? ""
+                : " Any " + (locks.isEmpty() ? "" : "longer ")
+                        + "wait for disk locks, such as an NFS lease, comes on top.";
         return limit().map(time -> "The pool begins to restart VMs within " + seconds(time)
-                        + " of a host's crash. The largest part is " + largestPart() + ".")
+                        + " of a host's crash. The largest part is " + largestPart() + "." + onTop)
                 .orElse("After a host's crash, " + locks + " keep VMs down until that host has booted.");
     }
 

@@ -60,7 +60,10 @@ class PageAlertsTest {
     @Test
     void shouldStateTheFailoverTime() {
         String json = pool.picture("");
-        assertTrue(json.contains(FailoverTime.of(pool.config).largestPart() + ". Disk locks"), json);
+        assertTrue(
+                json.contains(FailoverTime.of(pool.config).largestPart()
+                        + ". Any wait for disk locks, such as an NFS lease, comes on top."),
+                json);
     }
 
     @Test

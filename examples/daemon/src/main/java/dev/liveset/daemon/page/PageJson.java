@@ -43,7 +43,7 @@ final class PageJson {
     private static final int OF_A_KIND = 3;
 
     /** The page does not examine the VMs' storage, which may hang. */
-    private static final String LOCKS = " Disk locks on NFS or Ceph add to this time; 'liveset doctor' includes them.";
+    private static final String LOCKS = " 'liveset doctor' includes that wait.";
 
     record Alert(Severity severity, String sentence) {}
 

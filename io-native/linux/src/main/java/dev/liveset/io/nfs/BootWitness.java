@@ -10,6 +10,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -68,6 +69,15 @@ final class BootWitness implements AutoCloseable {
         this.directory = directory;
         this.ending = ending;
         this.warnings = warnings;
+    }
+
+    /** Returns whether a holder would find a {@code flock} that knows its option. BusyBox's does not. Nothing is locked. */
+    static boolean hasProgram(Map<String, String> environment) throws IOException {
+        ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", "flock -w 10 -u 0 </dev/null")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        shell.environment().putAll(environment);
+        return shell.start().onExit().join().exitValue() == 0;
     }
 
     static boolean isOf(String incarnation, Path file) {

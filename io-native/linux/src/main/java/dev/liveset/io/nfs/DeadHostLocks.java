@@ -35,7 +35,7 @@ final class DeadHostLocks {
      * From the look at the witness until the server's answer. A machine needs longer to mount and start a guest. On a
      * Linux server nothing else protects it, so this must never grow.
      */
-    private static final int DEADLINE_MILLIS = 1_000;
+    static final int DEADLINE_MILLIS = 1_000;
 
     private static final int FRESH_MILLIS = 20;
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -117,6 +118,15 @@ record NfsClient(String name, String server, int port) {
         }
         NfsClient other = new NfsClient(text.substring(prefix.length()), server, port);
         return other.machine().equals(machine()) ? Optional.empty() : Optional.of(other);
+    }
+
+    /** Returns a client of the same server and version, with a name that no machine has. */
+    NfsClient madeUp() {
+        return new NfsClient(NAME_PREFIX + minorVersion() + " liveset-trial-" + UUID.randomUUID(), server, port);
+    }
+
+    String address() {
+        return server + " port " + port;
     }
 
     int minorVersion() {

@@ -17,6 +17,9 @@ final class NfsConnection implements AutoCloseable {
     private static final int AUTH_SYS = 1;
     private static final int EXCHANGE_ID = 42;
     private static final int CREATE_SESSION = 43;
+    private static final int DESTROY_SESSION = 44;
+    private static final int DESTROY_CLIENTID = 57;
+    private static final int SESSION_BYTES = 16;
     private static final int CALLBACK_PROGRAM = 0x4000_0000;
 
     /** The reserved ports that Linux's own client uses. */
@@ -75,6 +78,26 @@ final class NfsConnection implements AutoCloseable {
             put(operation, 0, LONGEST_MESSAGE, LONGEST_MESSAGE, LONGEST_MESSAGE / 4, 8, 1, 0);
         }
         return call(1, put(operation, CALLBACK_PROGRAM, 1, 0));
+    }
+
+    /** Makes both calls for a client that does not exist, and then lets the server forget it. */
+    static void rehearse(NfsClient own, int timeoutMillis) throws IOException {
+        try (NfsConnection server = new NfsConnection(own.madeUp())) {
+            byte[] id = server.introduce(timeoutMillis);
+            server.forget(id, server.confirm(id, timeoutMillis));
+        }
+    }
+
+    private void forget(byte[] idAndSequence, ByteBuffer confirmed) {
+        if (confirmed.remaining() < 8 + SESSION_BYTES) {
+            return;
+        }
+        try {
+            call(1, operation(DESTROY_SESSION).put(confirmed.slice(8, SESSION_BYTES)));
+            call(1, operation(DESTROY_CLIENTID).put(idAndSequence, 0, Long.BYTES));
+        } catch (IOException e) {
+            // The client holds nothing, and ends with its lease.
+        }
     }
 
     /** Sends a COMPOUND of this many operations, and returns their results. Throws unless all have succeeded. */

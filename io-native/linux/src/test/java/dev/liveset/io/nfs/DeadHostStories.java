@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Runs in the namespace of {@link DeadHostLocksTest}. In each story, a host with a locked image falls silent. The
@@ -101,6 +102,7 @@ final class DeadHostStories {
 
     private static void play(Path work) throws Exception {
         DeadHostStories bystander = new DeadHostStories(work, "bystander");
+        new DeadHostStories(work, "examined").isLeftAloneByATrial(work.resolve("recovery"));
         new DeadHostStories(work, "dead").releasesTheLocksOfADeadHost();
         for (int first = -1; first <= MESSAGES; first++) {
             for (int second = first; second <= 2 * MESSAGES; second++) {
@@ -172,6 +174,28 @@ final class DeadHostStories {
         unanswered.waitsForTheLease("timed out");
 
         bystander.assertUntouched();
+    }
+
+    /** The trial comes from the very machine that has the locks. */
+    private void isLeftAloneByATrial(Path recovery) throws IOException {
+        FakeMachine own = FakeMachine.named(name, survivor.root(), survivor.shared());
+        List<Path> before = records(recovery);
+        assertTrue(before.toString().contains(name), before::toString);
+        for (String version : List.of("4.1", "4.2")) {
+            own.mount(FakeMachine.OPTIONS.replace("4.1", version));
+            assertEquals(
+                    Map.of(),
+                    new ReportObstacles(own.root()).ofShares(NfsClient.mounts(own.root()), List.of(), Map.of()));
+        }
+        assertEquals(before, records(recovery));
+        assertUntouched();
+    }
+
+    /** The server would wait for each of these clients after a restart. */
+    private static List<Path> records(Path recovery) throws IOException {
+        try (Stream<Path> files = Files.walk(recovery)) {
+            return files.sorted().toList();
+        }
     }
 
     private void releasesTheLocksOfADeadHost() throws Exception {
