@@ -4,7 +4,7 @@
 
     <groupId>dev.liveset</groupId>
     <artifactId>liveset</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
 
     <name>Liveset</name>

@@ -5,7 +5,7 @@
     <!-- Without a parent: whoever imports this gets the versions of Liveset's modules, and of nothing else. -->
     <groupId>dev.liveset</groupId>
     <artifactId>liveset-bom</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
 
     <name>Liveset bill of materials</name>

@@ -31,7 +31,7 @@
             <dependency>
                 <groupId>dev.liveset</groupId>
                 <artifactId>liveset-bom</artifactId>
-                <version>0.9.0-SNAPSHOT</version>
+                <version>0.9.0</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>

@@ -228,7 +228,7 @@ class EmbeddingGuideTest {
     @Test
     void shouldNameOnlyDependenciesThatTheBuildUses() throws IOException {
         String poms = (Files.readString(Path.of("consumer/pom.xml")) + Files.readString(Path.of("pom.xml")))
-                .replace("${project.version}", "0.9.0-SNAPSHOT")
+                .replace("${project.version}", "0.9.0")
                 .replaceAll("\\s", "");
         List<String> named = DEPENDENCY
                 .matcher(String.join("", blocks("xml")))
