@@ -76,12 +76,14 @@ final class DiskHealth {
         isFull = words.contains(FULL);
     }
 
-    /** Describes an error that lasts, for {@link #inherit}. */
+    /** Describes an error that lasts, for {@link #inherit}. A change aborts a migration, so a cached read causes none. */
     Optional<String> lastingError(long nowNanos) {
         if (error(nowNanos) == DiskError.NONE) {
             return Optional.empty();
         }
-        String proofs = missing.stream().map(Proof::name).collect(Collectors.joining(","));
+        Set<Proof> open = EnumSet.copyOf(missing);
+        open.add(Proof.ANY_REQUEST); // Each other proof includes this one.
+        String proofs = open.stream().map(Proof::name).collect(Collectors.joining(","));
         return Optional.of(isFull ? proofs + "," + FULL : proofs);
     }
 

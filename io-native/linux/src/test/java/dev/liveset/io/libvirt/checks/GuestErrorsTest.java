@@ -143,6 +143,23 @@ class GuestErrorsTest implements GuestErrors.Qemu {
         assertEquals(DiskError.NONE, pass(100));
     }
 
+    /** Any change of the mark aborts a migration. */
+    @ParameterizedTest
+    @ValueSource(ints = {WRITE, FLUSH})
+    void shouldKeepTheMarkWhileACacheServesReadsBetweenTheErrors(int kind) {
+        fail(kind);
+        pass(10);
+        Map<String, String> first = mark;
+
+        serve(READ);
+        assertEquals(DiskError.LOST, pass(5));
+        assertEquals(first, mark);
+
+        fail(kind);
+        pass(5);
+        assertEquals(first, mark);
+    }
+
     @Test
     void shouldKeepAFullDiskAcrossAMigration() {
         failUnheard(WRITE);
