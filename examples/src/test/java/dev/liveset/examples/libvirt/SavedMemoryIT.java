@@ -1,5 +1,7 @@
 package dev.liveset.examples.libvirt;
 
+import java.time.Instant;
+import java.nio.file.attribute.FileTime;
 import static dev.liveset.examples.libvirt.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -38,6 +40,41 @@ class SavedMemoryIT extends OperatorStory {
         order("--wait --anyway vm start restored");
         await("the guest has booted", () -> boots("restored") == 2);
         powerOff("restored");
+    }
+
+    @Test
+    void shouldResumeAlthoughOthersHaveWrittenToAShareableDisk() throws Exception {
+        pair.type("h1", "truncate -s 1M images/common.raw");
+        String common = drive("disk", pair.images().resolve("common.raw"), "vdb");
+        define("h1", "node", common.replace("</disk>", "<shareable/></disk>"));
+        pair.type("h1", "liveset vm protect node");
+        start("node", "h1");
+        save("node");
+        pair.type("h1", "touch -d '1 minute' images/common.raw");
+
+        assertHas(order("--wait vm start node h1"), "running on h1");
+
+        assertCountsOn("node");
+        assertEquals(1, boots("node"));
+        powerOff("node");
+    }
+
+    @Test
+    void shouldResumeAfterASnapshotIfTheOperatorVouchesForTheDisk() throws Exception {
+        protect("pictured");
+        save("pictured");
+        String copy = shared("pictured", ".save").getFileName().toString();
+        FileTime left = Files.getLastModifiedTime(pair.stored().resolve("pictured/disk.qcow2"));
+        await("a later second", () -> Instant.now().isAfter(left.toInstant().plusSeconds(2)));
+        pair.type("h1", "virsh snapshot-create-as pictured monday");
+        assertHas(refusal("pictured"), "newer than its saved memory");
+        powerOff("pictured");
+
+        pair.type("h1", "touch domains/" + copy);
+
+        start("pictured", "h1");
+        assertEquals(1, boots("pictured"));
+        powerOff("pictured");
     }
 
     private void save(String vm) throws Exception {
