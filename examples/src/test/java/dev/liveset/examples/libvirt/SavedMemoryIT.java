@@ -1,11 +1,11 @@
 package dev.liveset.examples.libvirt;
 
-import java.time.Instant;
-import java.nio.file.attribute.FileTime;
 import static dev.liveset.examples.libvirt.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,18 +63,35 @@ class SavedMemoryIT extends OperatorStory {
     void shouldResumeAfterASnapshotIfTheOperatorVouchesForTheDisk() throws Exception {
         protect("pictured");
         save("pictured");
-        String copy = shared("pictured", ".save").getFileName().toString();
         FileTime left = Files.getLastModifiedTime(pair.stored().resolve("pictured/disk.qcow2"));
         await("a later second", () -> Instant.now().isAfter(left.toInstant().plusSeconds(2)));
         pair.type("h1", "virsh snapshot-create-as pictured monday");
         assertHas(refusal("pictured"), "newer than its saved memory");
         powerOff("pictured");
 
-        pair.type("h1", "touch domains/" + copy);
+        pair.type("h1", "touch /var/lib/libvirt/qemu/save/pictured.save");
 
         start("pictured", "h1");
         assertEquals(1, boots("pictured"));
         powerOff("pictured");
+    }
+
+    @Test
+    void shouldJudgeMemoryThatWasSavedWhileTheDaemonWasDown() throws Exception {
+        protect("intact");
+        protect("edited");
+        pair.endDaemon("h1", "KILL");
+        pair.type("h1", "virsh managedsave intact && virsh managedsave edited");
+        pair.type("h1", "touch -d '1 minute' " + disk("edited"));
+        pair.startDaemon("h1");
+        pair.awaitWhole();
+
+        assertHas(order("--wait vm start intact h1"), "running on h1");
+        assertHas(refusal("edited"), "newer than its saved memory");
+
+        assertCountsOn("intact");
+        assertEquals(1, boots("intact"));
+        powerOff("intact edited");
     }
 
     private void save(String vm) throws Exception {

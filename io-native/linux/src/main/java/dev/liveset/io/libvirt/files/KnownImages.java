@@ -29,6 +29,9 @@ public final class KnownImages {
     /** Stands for the inode number of a backing file, and for one that other hosts may not see. */
     private static final String NO_INODE = "-";
 
+    /** Some file systems keep only whole seconds. */
+    private static final long ROUNDING_MILLIS = 2_000;
+
     /** How the run has left an image. */
     private record End(long size, long modifiedMicros) {
         static End of(Path image) throws IOException {
@@ -154,6 +157,21 @@ public final class KnownImages {
                     : End.of(image).modifiedSeconds() - end.get().modifiedSeconds();
         } catch (IOException e) {
             return 0;
+        }
+    }
+
+    /** Whether an image of the last run was written after that run, and after the other file, which may have another clock. */
+    boolean isWrittenAfter(Path image, Path other) {
+        try {
+            if (endOf(image).isPresent()) {
+                return secondsAfterEnd(image) > 0 && FileTimes.millisAfter(image, other) > 0;
+            }
+            // With no end to confirm it, the times must say so both as they are and with the clocks compared.
+            return recorded.containsKey(KEY + image)
+                    && FileTimes.modifiedMillis(image) - FileTimes.modifiedMillis(other) > ROUNDING_MILLIS
+                    && FileTimes.millisAfter(image, other) > ROUNDING_MILLIS;
+        } catch (IOException e) {
+            return false;
         }
     }
 
