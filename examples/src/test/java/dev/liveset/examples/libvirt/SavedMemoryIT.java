@@ -1,5 +1,8 @@
 package dev.liveset.examples.libvirt;
 
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.liveset.examples.libvirt.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,6 +15,11 @@ import org.junit.jupiter.api.Test;
 /** A guest that resumes on another disk than it was saved with corrupts that disk. */
 @Tag("release")
 class SavedMemoryIT extends OperatorStory {
+    @BeforeAll
+    void makeRoomForSavedMemory() throws Exception {
+        pair.enlargeDefinitions();
+    }
+
     @Test
     void shouldResumeOnlyOnTheDiskThatTheMemoryWasSavedWith() throws Exception {
         protect("changed");
@@ -59,13 +67,34 @@ class SavedMemoryIT extends OperatorStory {
         powerOff("node");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "taken, h1, snapshot-create-as taken tuesday",
+        "moved, h2, snapshot-create-as moved tuesday",
+        "deleted, h1, snapshot-delete deleted monday",
+        "external, h2, snapshot-create-as external tuesday --disk-only"
+    })
+    void shouldResumeAfterASnapshotOfTheSavedVm(String vm, String host, String command) throws Exception {
+        protect(vm);
+        pair.type("h1", "virsh snapshot-create-as " + vm + " monday");
+        save(vm);
+        awaitLaterSecond(vm);
+        pair.type("h1", "virsh " + command);
+
+        order("vm start " + vm + " " + host);
+
+        await("the guest runs", () -> pair.machines.runs(host, vm));
+        assertCountsOn(vm);
+        assertEquals(1, boots(vm));
+        powerOff(vm);
+    }
+
     @Test
-    void shouldResumeAfterASnapshotIfTheOperatorVouchesForTheDisk() throws Exception {
+    void shouldResumeAfterAnotherProgramsSnapshotIfTheOperatorVouchesForTheDisk() throws Exception {
         protect("pictured");
         save("pictured");
-        FileTime left = Files.getLastModifiedTime(pair.stored().resolve("pictured/disk.qcow2"));
-        await("a later second", () -> Instant.now().isAfter(left.toInstant().plusSeconds(2)));
-        pair.type("h1", "virsh snapshot-create-as pictured monday");
+        awaitLaterSecond("pictured");
+        pair.type("h1", "qemu-img snapshot -c monday " + disk("pictured"));
         assertHas(refusal("pictured"), "newer than its saved memory");
         powerOff("pictured");
 
@@ -98,7 +127,13 @@ class SavedMemoryIT extends OperatorStory {
         pair.type("h1", "virsh managedsave " + vm);
         await("the memory is copied", () -> Files.size(shared(vm, ".save")) > 0);
         String ends = ".marks/" + order("vm get " + vm + " uuid") + ".ends";
+        await("the pool knows", () -> order("vm show " + vm).lines().anyMatch(line -> line.matches("state +stopped")));
         await("the end is noted", () -> Files.exists(pair.definitions().resolve(ends)));
+    }
+
+    private void awaitLaterSecond(String vm) throws Exception {
+        FileTime left = Files.getLastModifiedTime(pair.stored().resolve(vm + "/disk.qcow2"));
+        await("a later second", () -> Instant.now().isAfter(left.toInstant().plusSeconds(2)));
     }
 
     private long boots(String vm) throws Exception {
