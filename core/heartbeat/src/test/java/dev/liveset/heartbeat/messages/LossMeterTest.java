@@ -149,6 +149,16 @@ class LossMeterTest {
         assertEquals(0, meter.unfit());
     }
 
+    @Test
+    void shouldKeepALinkUnfitUntilAThirdOfALongerSampleHasCome() {
+        arrive(10, 1);
+        arrive(10, 1);
+        send(22, 2);
+        assertEquals(HOST_1, meter.unfit(), "a third of 32 can be luck");
+        send(20, 2);
+        assertEquals(0, meter.unfit());
+    }
+
     /** Hosts 1 and 2 send 40 packets, of which every {@code n}th arrives. */
     private void arrive(int nthOfHost1, int nthOfHost2) {
         for (int i = 1; i <= 40; i++) {
