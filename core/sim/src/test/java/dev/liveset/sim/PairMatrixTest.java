@@ -62,6 +62,11 @@ class PairMatrixTest {
                 "3/xenserver/pool/removed:h2/lossy-card:h1/+0",
                 // A VM arrives just before the reset of its source, whose daemon hangs. It is not lost.
                 "2/xenserver/pool/shut-down:h2/daemon-hang:h2/+20.5",
+                // A link that loses nine packets in ten happens to deliver a third of 32.
+                "2/xenserver/pool/change-key/lossy-card:h1/+30",
+                // A VM that was lost with the whole pool is moved right after its restart. It was lost all the same.
+                "2/xenserver/pool/host-on:h2/power-cut:h1/-8",
+                "2/xenserver/pool/reboot:h2/blackout/+90",
                 // A guest that is paused does not shut down.
                 "3/xenserver/pool/stop-vm:h2/vm-disk-lost:h2/-2"
             })
