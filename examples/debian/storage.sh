@@ -103,6 +103,8 @@ step_lease_cut() {
     await "cached runs again" .5 has_passed cached boots "$cached_boots"
     say "MEASURED: both guests write again $(($(now_millis) - cut_millis)) ms after a power cut"
     on "$other" "! journalctl -q -b -u liveset | grep 'could not be released'"
+    # A thread with less priority than the others would stall the JVM.
+    on "$other" "ps -L -o nice=,comm= -p \$(systemctl show -P MainPID liveset) | awk '\$1 != \"-\" && \$1 != -20 { print; exit 1 }'"
     power_on "$home"
     await_rejoin
     expect 1 "$home"

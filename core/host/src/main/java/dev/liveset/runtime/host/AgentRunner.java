@@ -1,5 +1,6 @@
 package dev.liveset.runtime.host;
 
+import dev.liveset.runtime.threads.AgentThread;
 import dev.liveset.runtime.threads.DaemonThreads;
 
 /** The agent's own thread. It runs {@link AgentDuty} until the agent ends. */
@@ -18,9 +19,7 @@ final class AgentRunner implements Runnable {
 
     /** Starts the thread. It keeps the JVM alive, because the watchdog resets an armed host whose JVM exits. */
     static Thread start(String host, Runnable first, AgentDuty duty, Runnable afterwards) {
-        Thread thread = new Thread(new AgentRunner(first, duty, afterwards), "liveset-agent-" + host);
-        thread.start();
-        return thread;
+        return AgentThread.start(host, new AgentRunner(first, duty, afterwards));
     }
 
     @Override

@@ -19,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * because the heap may still be full.
  */
 public final class DaemonThreads {
-    private static final int IDLE_SECONDS = 5;
     private static final long RETRY_NANOS = 100_000_000L;
     private static final long LONGEST_RETRY_NANOS = 10_000_000_000L;
 
@@ -32,10 +31,7 @@ public final class DaemonThreads {
 
     /** @param onFailure gets what a task has thrown; null for the JVM's default */
     public static ThreadPoolExecutor pool(String name, int most, int waiting, UncaughtExceptionHandler onFailure) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                most, most, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waiting), named(name, onFailure));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return new IdlingPool(most, most, new ArrayBlockingQueue<>(waiting), named(name, onFailure));
     }
 
     /** Returns a pool that starts a thread whenever none is idle. The caller must bound the number of its tasks. */
@@ -45,8 +41,7 @@ public final class DaemonThreads {
 
     /** @param onFailure gets what a task has thrown; null for the JVM's default */
     public static ThreadPoolExecutor growing(String name, UncaughtExceptionHandler onFailure) {
-        return new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(name, onFailure));
+        return new IdlingPool(0, Integer.MAX_VALUE, new SynchronousQueue<>(), named(name, onFailure));
     }
 
     /** Starts a thread that runs the loop until it returns. A loop that throws is entered again. */
@@ -63,7 +58,7 @@ public final class DaemonThreads {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(onFailure);
-        thread.start();
+        AgentThread.runWithOrdinaryPriority(thread::start);
         return thread;
     }
 
