@@ -139,7 +139,11 @@ class CommandForwardingTest {
             sender.advance(now, status(0, 1));
         }
         assertTrue(now <= 5 * SECOND, "after " + now);
-        assertEquals(new CommandResult(Status.NOT_MASTER, "Ask the master, h1."), answers.get(1L));
+        assertEquals(
+                new CommandResult(
+                        Status.NOT_MASTER,
+                        "Ask the master, h1. It has not answered; if it runs an older release, upgrade it first."),
+                answers.get(1L));
         assertTrue(sent.stream().allMatch(order -> order.ticket().equals(Ticket.NONE)));
     }
 
