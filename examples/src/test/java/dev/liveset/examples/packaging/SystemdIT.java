@@ -54,6 +54,13 @@ class SystemdIT {
 
     private static final String MAIN_PID = "$(systemctl show -P MainPID liveset-beta)";
 
+    /** The interim process ends without taking over, as it does if a migration has begun since the check. */
+    private static final String RESTART_WHOSE_FIRST_TRY_FAILS = """
+            systemctl restart liveset-beta &
+            until interim=$(pgrep -f "$PWD/beta.conf [-]-stands-in-for"); do sleep .02; done
+            kill -9 $interim && wait $!
+            """;
+
     @TempDir
     Path directory;
 
@@ -108,6 +115,10 @@ class SystemdIT {
         hosts.done("systemctl restart liveset-beta");
         awaitTheUnitsProcess();
         assertEquals(first, hosts.instances(), "after a restart\n" + hosts.logs());
+
+        hosts.done(RESTART_WHOSE_FIRST_TRY_FAILS);
+        awaitTheUnitsProcess();
+        assertEquals(first, hosts.instances(), "after a second try\n" + hosts.logs());
 
         hosts.done("kill -9 " + MAIN_PID);
         awaitTheUnitsProcess();

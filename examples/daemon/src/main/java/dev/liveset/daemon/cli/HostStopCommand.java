@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class HostStopCommand implements Callable<Integer> {
     private static final long START_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final int HANDOVER_TRIES = 3;
 
     @Mixin
     private RunningHost host;
@@ -51,10 +52,7 @@ public final class HostStopCommand implements Callable<Integer> {
             return isLeftOver ? leave() : 0;
         }
         if (systemd.job().equals("restart")) {
-            awaitQuietMoment();
-            if (awaitHost(InterimProcess.start(host.config(), systemd), Long.MAX_VALUE)) {
-                // systemd starts the unit's new process as soon as this command ends.
-                InterimProcess.awaitAgent(host.directory());
+            if (handOver(systemd)) {
                 return 0;
             }
             System.err.println(
@@ -63,9 +61,22 @@ public final class HostStopCommand implements Callable<Integer> {
         return leave();
     }
 
-    /** systemd cannot call a restart off, and the fault that forbids a handover usually forbids a migration too. */
-    private void awaitQuietMoment() throws InterruptedException {
+    /** Returns whether an interim process runs the host. A migration or a fault may begin while that process loads. */
+    private boolean handOver(SystemdUnit systemd) throws IOException, InterruptedException {
         long begun = System.nanoTime();
+        for (int tried = 0; tried < HANDOVER_TRIES && System.nanoTime() - begun < START_NANOS; tried++) {
+            awaitQuietMoment(begun);
+            if (awaitHost(InterimProcess.start(host.config(), systemd), Long.MAX_VALUE)) {
+                // systemd starts the unit's new process as soon as this command ends.
+                InterimProcess.awaitAgent(host.directory());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** systemd cannot call a restart off, and the fault that forbids a handover usually forbids a migration too. */
+    private void awaitQuietMoment(long begun) throws InterruptedException {
         String told = "";
         while (System.nanoTime() - begun < START_NANOS && ControlClient.isAnswered(host.directory()) && host.isIn()) {
             Reply check = host.reply("host", Handover.CHECK);
