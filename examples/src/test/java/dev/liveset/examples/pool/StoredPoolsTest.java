@@ -9,6 +9,7 @@ import dev.liveset.VmId;
 import dev.liveset.agent.step.Event;
 import dev.liveset.daemon.config.HostFile;
 import dev.liveset.daemon.config.KeyOption;
+import dev.liveset.member.HostView;
 import dev.liveset.member.JournalEvent;
 import dev.liveset.member.Member;
 import dev.liveset.member.PoolView;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +141,19 @@ class StoredPoolsTest {
                 .join()
                 .orThrow();
         assertEquals(facts(web), facts(alpha.view().join().vm("web").orElseThrow()));
+    }
+
+    /** Releases have had labels since 0.9.0. */
+    @Test
+    void shouldKeepItsLabelsAndResources() {
+        Member alpha = members.get("0.9.0").get(0).joined().join();
+
+        PoolView view = alpha.view().join();
+
+        HostView beta = view.host("beta").orElseThrow();
+        assertEquals(List.of(Map.of("zone", "a"), Map.of("cpus", 8L)), List.of(beta.labels(), beta.resources()));
+        VmView web = view.vm("web").orElseThrow();
+        assertEquals(List.of(Map.of("tenant", "acme"), Map.of("cpus", 2L)), List.of(web.labels(), web.resources()));
     }
 
     private static String facts(VmView vm) {
