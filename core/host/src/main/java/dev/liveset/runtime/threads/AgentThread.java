@@ -37,7 +37,7 @@ public final class AgentThread extends Thread {
 
     /** Runs code that starts a thread and does not block, and passes on what it throws. */
     static void runWithOrdinaryPriority(Runnable start) {
-        if (currentThread() instanceof AgentThread agent) {
+        if (currentThread() instanceof AgentThread agent && !agent.hasEnded) {
             agent.delegate(start);
         } else {
             start.run();
