@@ -4,6 +4,7 @@ import static dev.liveset.examples.libvirt.DaemonPair.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeAll;
@@ -87,6 +88,22 @@ class SavedMemoryIT extends OperatorStory {
         assertCountsOn(vm);
         assertEquals(1, boots(vm));
         powerOff(vm);
+    }
+
+    @Test
+    void shouldKeepItsDoubtAfterASnapshot() throws Exception {
+        protect("written");
+        save("written");
+        awaitLaterSecond("written");
+        pair.type("h1", "qemu-io -c 'write 1M 4k' " + disk("written"));
+        awaitRuledOut("written", hosts -> hosts.contains("h1"));
+
+        pair.type("h1", "virsh snapshot-create-as written tuesday");
+
+        Path home = shared("written", ".home");
+        await("the snapshot is mirrored", () -> Files.readString(home).contains("tuesday"));
+        assertHas(refusal("written"), "newer than its saved memory");
+        powerOff("written");
     }
 
     @Test
