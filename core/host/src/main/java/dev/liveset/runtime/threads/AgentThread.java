@@ -16,7 +16,7 @@ public final class AgentThread extends Thread {
 
     private AgentThread(String host, Runnable work) {
         super(work, "liveset-agent-" + host);
-        starter = DaemonThreads.startOnce("liveset-starter-" + host, this::runErrands, null);
+        starter = DaemonThreads.start("liveset-starter-" + host, this::runErrands);
     }
 
     /** Starts the agent's thread and its helper, which ends with it. */
