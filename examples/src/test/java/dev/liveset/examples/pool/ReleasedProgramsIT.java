@@ -84,6 +84,7 @@ class ReleasedProgramsIT {
     void shouldRunTheManagementServers() throws Exception {
         Path stack = examples.resolve("stack");
         compile(stack, "src/main/java", "src/test/java");
+        allowRestarts(stack.resolve("src/main/java/org/example/cloud/mirror/Updates.java"));
         runTests(
                 List.of(),
                 stack,
@@ -109,6 +110,13 @@ class ReleasedProgramsIT {
                 port);
 
         assertTrue(output.endsWith("joined\nleft\n"), output);
+    }
+
+    /** Takes the changelog's upgrade step for a rolling update in a pool without live migration. */
+    private void allowRestarts(Path source) throws IOException {
+        String upgraded = Files.readString(source).replace(".onProgress(", ".allowRestarts().onProgress(");
+        Files.writeString(classes.resolve("Updates.java"), upgraded);
+        compile(List.of("-cp", classes + File.pathSeparator + CLASS_PATH), classes, "Updates.java");
     }
 
     /** Also runs each test that a page shows, such as EXTENDING's {@code SchedulerTest}. */
