@@ -266,6 +266,12 @@ final class DaemonPair implements AutoCloseable {
         return type(host, "(" + line + ") || true");
     }
 
+    /** Copies the shared files of running daemons. It tries again, because they rename files while cp reads. */
+    void copySharedFiles(String host, String to) throws Exception {
+        String copy = "rm -rf %1$s && cp -a domains %1$s && echo copied".formatted(to);
+        await("a whole copy of the shared files", () -> attempt(host, copy).contains("copied"));
+    }
+
     void powerOff(String host) throws Exception {
         List<ProcessHandle> all = power.get(host).descendants().toList();
         power.get(host).destroyForcibly();

@@ -116,7 +116,9 @@ class EveryWayInIT {
         }
         for (PrivateMachine machine : List.of(way.alpha, way.beta)) {
             String places = "/mnt /var/lib /run" + (hasLibvirt ? " /etc/libvirt/hooks" : "");
-            assertEquals("", machine.type("find " + places + " -type f -perm /044 ! " + FOREIGN_FILES));
+            // The other host may still run, and rename a file on the share while find reads its directory.
+            String find = "find " + places + " -ignore_readdir_race";
+            assertEquals("", machine.type(find + " -type f -perm /044 ! " + FOREIGN_FILES));
         }
     }
 

@@ -110,10 +110,11 @@ class OldCopiesIT {
                 "h2 knows the image",
                 () -> pair.attempt("h2", "cat /run/libvirt/liveset/*.data").contains("inode"));
         pair.idle("h1", "db", directory.resolve("serial"));
+        pair.copySharedFiles("h2", "shared");
         // A link keeps the inode number of the image, as a snapshot by the storage does.
         pair.type(
                 "h2",
-                "cp -a stored snapshot && ln -f stored/db snapshot/db && cp -a domains shared"
+                "cp -a stored snapshot && ln -f stored/db snapshot/db"
                         + " && %1$ssnapshot images && %1$sshared domains".formatted(DaemonPair.MOUNT));
         assertStaysOnFirstHost();
 

@@ -21,7 +21,8 @@ class SnapshotIT extends OperatorStory {
         for (String vm : new String[] {stays, halted, moved}) {
             protect(vm);
         }
-        pair.type("h1", "cp statefile snapshot && rm -rf snapshot.domains && cp -a domains snapshot.domains");
+        pair.type("h1", "cp statefile snapshot");
+        pair.copySharedFiles("h1", "snapshot.domains");
         pair.type("h1", "liveset vm unprotect %1$s && virsh destroy %1$s".formatted(halted));
         order("--wait vm migrate " + moved + " h2");
         pair.type("h2", "liveset vm unprotect " + moved);

@@ -71,7 +71,7 @@ class PoolKeyIT {
         shell.done("cmp share/statefile.key alpha/pool.key && cmp share/statefile.key beta/pool.key");
         assertEquals(
                 "",
-                shell.type("find alpha beta logs share/* -perm /077 ! -name '*.new'")
+                shell.type("find alpha beta logs share/* -ignore_readdir_race -perm /077 ! -name '*.new'")
                         .text());
         shell.done(FENCE + "alpha.conf && " + FENCE + "pool.conf");
         assertNotEquals(0, shell.type(FENCE + "pool.conf --key-file none").code());
