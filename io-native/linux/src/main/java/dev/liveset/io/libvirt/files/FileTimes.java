@@ -9,6 +9,9 @@ import java.util.UUID;
 
 /** Compares the times of files whose servers may have different clocks. */
 final class FileTimes {
+    /** Some file systems keep only whole seconds. */
+    static final long ROUNDING_MILLIS = 2_000;
+
     private FileTimes() {}
 
     /** Returns how much later the file was last written than the other. A delay makes the file look younger. */

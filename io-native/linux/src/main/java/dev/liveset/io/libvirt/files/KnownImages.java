@@ -1,5 +1,7 @@
 package dev.liveset.io.libvirt.files;
 
+import static dev.liveset.io.libvirt.files.FileTimes.ROUNDING_MILLIS;
+
 import dev.liveset.VmId;
 import dev.liveset.runtime.files.SharedFile;
 import java.io.IOException;
@@ -28,9 +30,6 @@ public final class KnownImages {
 
     /** Stands for the inode number of a backing file, and for one that other hosts may not see. */
     private static final String NO_INODE = "-";
-
-    /** Some file systems keep only whole seconds. */
-    private static final long ROUNDING_MILLIS = 2_000;
 
     /** How the run has left an image. */
     private record End(long size, long modifiedMicros) {

@@ -1,5 +1,7 @@
 package dev.liveset.io.libvirt.files;
 
+import static dev.liveset.io.libvirt.files.FileTimes.ROUNDING_MILLIS;
+
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Disk;
 import dev.liveset.io.libvirt.files.RunRecord.Mirror;
@@ -14,9 +16,6 @@ import java.util.Optional;
  * that. Until the switch the guest's writes reach the former image, and afterwards only the job's target.
  */
 final class Successors {
-    /** Some file systems keep only whole seconds. */
-    private static final long ROUNDING_MILLIS = 2_000;
-
     /** While a job runs, its host looks at the disks more often than this. */
     private static final long UNWATCHED_MILLIS = 5_000;
 

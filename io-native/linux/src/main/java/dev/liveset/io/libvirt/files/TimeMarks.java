@@ -1,5 +1,7 @@
 package dev.liveset.io.libvirt.files;
 
+import static dev.liveset.io.libvirt.files.FileTimes.ROUNDING_MILLIS;
+
 import dev.liveset.VmId;
 import dev.liveset.io.libvirt.binding.Xml;
 import dev.liveset.runtime.files.SharedFile;
@@ -35,9 +37,6 @@ public final class TimeMarks {
 
     /** A tool that has undefined a domain gets this long to delete its disks too. */
     private static final long UNDEFINED_MILLIS = 600_000;
-
-    /** Some file systems keep only whole seconds. */
-    private static final long ROUNDING_MILLIS = 2_000;
 
     private static final String PLAIN = "plain";
     private static final String MIGRATIONS = "migrations";
